@@ -130,4 +130,15 @@ class OutcomesTest {
         assertThat(client.ask(other, "select ha.outcome('k')")).startsWith("aborted");
         assertThat(ask("commit")).startsWith("! 40001 ");
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "begin; set local search_path = public; notify c;"})
+    void aCommitThatSucceedsAfterACancelRequest_reportsNoError(String begin) {
+        var end = begin.isEmpty() ? "" : "; commit";
+        replica.beforeNextCommit(session::cancel);
+
+        assertThat(client.ask(session, begin + "insert into payment values (1)" + end))
+                .doesNotContain("! ");
+        assertThat(ask("table payment")).isEqualTo("1");
+    }
 }

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A statement sees what another node has acknowledged before it, although its own node lags.
 class StrictReadsTest {
@@ -104,6 +105,16 @@ class StrictReadsTest {
                         "t"),
                 new Case("alter type mood add value 'ok'", "select enum_last(null::mood)", "ok"),
                 new Case("alter sequence s restart 50", "select nextval('s')", "50"),
+                new Case(
+                        "select nextval('s')",
+                        "select setval('s', 1000)",
+                        "insert into plain values (nextval('s')) returning a > 1000",
+                        "t"),
+                new Case(
+                        "set role app; begin isolation level repeatable read; select 1",
+                        "revoke select on plain from app",
+                        "select from plain",
+                        "! 42501"),
                 new Case("create role fresh", "set role fresh", "SET"),
                 new Case(
                         "create type fresh as enum ()",
@@ -541,5 +552,47 @@ class StrictReadsTest {
                 .startsWith("INSERT");
 
         assertThat(here.proofs()).isEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"all", "leader"})
+    void onAStandby_aFixedSnapshotGetsTheNewestPrivileges_ifAllNodesAreFresh(String leases) {
+        ask("alter system set ha.read_leases = '" + leases + "'");
+        here.setStandby(true);
+        there.setStandby(false);
+        try (var standby = serverHere.connect()) {
+            standby.ask("set role app");
+            standby.ask("begin isolation level repeatable read; select 1");
+            here.lag(false);
+            changeThere("revoke select on plain from app");
+
+            assertThat(standby.ask("select a from plain"))
+                    .startsWith(leases.equals("all") ? "! 42501" : "7");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"uuidv7()", "clock_timestamp()"})
+    void throughAFollower_noTimeIsOlderThanTheStatementsSnapshot(String time) {
+        here.setStandby(true);
+        there.setStandby(false);
+        changeThere("create table events as select 0 as n, %s as at".formatted(time));
+        // The leader draws between the dry run and the real run.
+        there.setCounting(request -> {
+            changeThere("update events set at = %s; select pg_sleep(0.002)".formatted(time));
+            return serverThere.engine().serveSequenceRequest(request);
+        });
+        ask("insert into events values (nextval('s'), %s)".formatted(time));
+
+        assertThat(ask("select n from events order by at")).startsWith("0\n1\n");
+    }
+
+    @Test
+    void aTransactionWithAnId_commitsOnALeaderThatWasDeposedWithoutItsKnowledge() {
+        ask("begin; select txid_current(); " + SET);
+        here.lag(true);
+        there.setStandby(false);
+
+        assertThat(ask("commit")).startsWith("COMMIT");
     }
 }

@@ -7,24 +7,23 @@ import dev.mainstay.server.archive.store.ArchiveFiles;
 import dev.mainstay.server.archive.store.MistypedDirectory;
 import dev.mainstay.server.config.ArchiveAccess;
 import dev.mainstay.server.gateway.Gateway;
-import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.error.BlockingCalls;
+import dev.mainstay.sql.error.ClusterWait;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.WaitEvent;
 import dev.mainstay.sql.plan.Statistics;
 import dev.mainstay.sql.service.ArchiveService;
-import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /// Implements SQL's view of the archive. Thread-safe.
@@ -136,24 +135,15 @@ final class NodeArchiveService implements ArchiveService {
                         listings.release();
                     }
                 });
-        boolean isStarted = false;
-        var deadline = Deadline.in(LISTING_MAX);
-        while (!deadline.hasPassed()) {
-            Interrupts.check();
-            if (!isStarted && listings.tryAcquire()) {
-                isStarted = true;
-                Thread.ofPlatform().daemon().name("archive-listing").start(listing);
-            }
-            try {
-                return listing.get(20, TimeUnit.MILLISECONDS);
-            } catch (TimeoutException _) {
-                // The loop checks for a cancel request, and waits again.
-            } catch (ExecutionException e) {
-                throw new IOException(
-                        ArchiveTask.describe(Objects.requireNonNullElse(e.getCause(), e)), e);
-            } catch (InterruptedException _) {
-                Thread.currentThread().interrupt();
-                break;
+        var wait = ClusterWait.of(WaitEvent.EXTERNAL_REPLY, LISTING_MAX);
+        if (wait.until(nanos -> listings.tryAcquire(nanos, TimeUnit.NANOSECONDS))) {
+            Thread.ofPlatform().daemon().name("archive-listing").start(listing);
+            if (wait.untilDone(listing)) {
+                if (listing.state() == Future.State.SUCCESS) {
+                    return listing.resultNow();
+                }
+                var failure = listing.exceptionNow();
+                throw new IOException(ArchiveTask.describe(failure), failure);
             }
         }
         throw new IOException("it does not answer");
@@ -181,7 +171,7 @@ final class NodeArchiveService implements ArchiveService {
     @Override
     public long switchSegment() {
         try {
-            return state.requestSwitch();
+            return BlockingCalls.change(IOException.class, state::requestSwitch);
         } catch (IOException e) {
             throw unconfirmed(e);
         }
@@ -190,9 +180,13 @@ final class NodeArchiveService implements ArchiveService {
     @Override
     public long createRestorePoint(String name) {
         try {
-            long lsn = state.requestSwitch();
-            state.addPoint(lsn, name);
-            return lsn;
+            return BlockingCalls.change(
+                    IOException.class,
+                    () -> {
+                        long lsn = state.requestSwitch();
+                        state.addPoint(lsn, name);
+                        return lsn;
+                    });
         } catch (IOException e) {
             throw unconfirmed(e);
         }

@@ -1,18 +1,16 @@
 package dev.mainstay.server.cluster;
 
 import dev.mainstay.consensus.Member;
+import dev.mainstay.sql.error.ClusterWait;
+import dev.mainstay.sql.error.WaitEvent;
 import dev.mainstay.sql.service.MemberRequest;
-import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /// Sends one request to several members in parallel.
 public final class MemberPoll {
@@ -29,27 +27,20 @@ public final class MemberPoll {
 
     /// Returns the responses by member name; empty for a member that does not answer in time.
     static SortedMap<String, byte[]> ask(
-            List<Member> members, Transport transport, MemberRequest request, Duration timeout)
-            throws InterruptedException {
+            List<Member> members, Transport transport, MemberRequest request, Duration timeout) {
         var open = new HashMap<String, Future<byte[]>>();
         for (var member : members) {
             var answer = new FutureTask<>(() -> transport.ask(member, request));
             Thread.ofVirtual().name("sql-members").start(answer);
             open.put(member.id().name(), answer);
         }
-        var end = Deadline.in(timeout);
+        var wait = ClusterWait.of(WaitEvent.MEMBER_REPLY, timeout);
         var answers = new TreeMap<String, byte[]>();
         for (var asked : open.entrySet()) {
-            answers.put(asked.getKey(), await(asked.getValue(), end));
+            var answer = asked.getValue();
+            boolean isAnswered = wait.untilDone(answer) && answer.state() == Future.State.SUCCESS;
+            answers.put(asked.getKey(), isAnswered ? answer.resultNow() : NO_ANSWER);
         }
         return answers;
-    }
-
-    private static byte[] await(Future<byte[]> answer, Deadline end) throws InterruptedException {
-        try {
-            return answer.get(end.remainingNanos(), TimeUnit.NANOSECONDS);
-        } catch (ExecutionException | TimeoutException _) {
-            return NO_ANSWER;
-        }
     }
 }

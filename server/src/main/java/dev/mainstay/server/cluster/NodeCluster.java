@@ -9,6 +9,7 @@ import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Members;
 import dev.mainstay.server.gateway.Members.MemberReport;
 import dev.mainstay.server.sql.commit.LostCommits;
+import dev.mainstay.sql.error.BlockingCalls;
 import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
@@ -133,11 +134,7 @@ public final class NodeCluster implements Cluster {
     }
 
     private SortedMap<String, byte[]> ask(List<Member> members, MemberRequest request) {
-        try {
-            return MemberPoll.ask(members, transport, request, ASK_TIMEOUT);
-        } catch (InterruptedException _) {
-            throw stopped();
-        }
+        return MemberPoll.ask(members, transport, request, ASK_TIMEOUT);
     }
 
     @Override
@@ -183,10 +180,11 @@ public final class NodeCluster implements Cluster {
 
     @Override
     public List<String> clockProblems(List<String> members) {
-        return local.clockProblems.apply(
-                gateway.membership().members().stream()
-                        .filter(member -> members.contains(member.id().name()))
-                        .toList());
+        return BlockingCalls.ask(() ->
+                local.clockProblems.apply(
+                        gateway.membership().members().stream()
+                                .filter(member -> members.contains(member.id().name()))
+                                .toList()));
     }
 
     @Override
@@ -199,23 +197,16 @@ public final class NodeCluster implements Cluster {
 
     private List<Node> nodes(List<Member> members) {
         samplePosition();
-        try {
-            var reports = gateway.members().collectReports(members, ASK_TIMEOUT);
-            var up =
-                    reports.stream()
-                            .filter(r -> r.applied() >= 0)
-                            .map(MemberReport::member)
-                            .toList();
-            var progress = MemberPoll.ask(up, transport, new LogProgress(), ASK_TIMEOUT);
-            samplePosition();
-            return reports.stream()
-                    .map(r ->
-                            statuses.node(
-                                    r, LocalProgress.decode(progress.get(r.member().id().name()))))
-                    .toList();
-        } catch (InterruptedException e) {
-            throw stopped();
-        }
+        var reports =
+                BlockingCalls.ask(() -> gateway.members().collectReports(members, ASK_TIMEOUT));
+        var up = reports.stream().filter(r -> r.applied() >= 0).map(MemberReport::member).toList();
+        var progress = MemberPoll.ask(up, transport, new LogProgress(), ASK_TIMEOUT);
+        samplePosition();
+        return reports.stream()
+                .map(r ->
+                        statuses.node(
+                                r, LocalProgress.decode(progress.get(r.member().id().name()))))
+                .toList();
     }
 
     /// Returns this node's answer to [LogProgress].
@@ -263,7 +254,7 @@ public final class NodeCluster implements Cluster {
         checkAddress(address, null);
         requirePrimary();
         var _ = member(upstream);
-        if (!new FormatGate(gateway).awaitAllows(Feature.PULLED_ENTRIES)) {
+        if (!BlockingCalls.ask(() -> new FormatGate(gateway).awaitAllows(Feature.PULLED_ENTRIES))) {
             throw ReplicatedStore.unavailable(Feature.PULLED_ENTRIES);
         }
         change(members -> members.announceCascading(List.of("http://" + address), upstream));
@@ -360,22 +351,26 @@ public final class NodeCluster implements Cluster {
 
     private void change(Change change) {
         try {
-            change.make(gateway.members());
+            await(change);
         } catch (LogOperationException e) {
             throw failed(e, "the members were not changed");
-        } catch (InterruptedException e) {
-            throw stopped();
         }
+    }
+
+    private void await(Change change) throws LogOperationException {
+        var _ =
+                BlockingCalls.change(
+                        LogOperationException.class,
+                        () -> {
+                            change.make(gateway.members());
+                            return change;
+                        });
     }
 
     @Override
     public List<MemberDigest> verify(Duration timeout) {
         requirePrimary();
-        try {
-            return digestCheck.checkNow(timeout);
-        } catch (InterruptedException e) {
-            throw stopped();
-        }
+        return BlockingCalls.ask(() -> digestCheck.checkNow(timeout));
     }
 
     @Override
@@ -443,14 +438,15 @@ public final class NodeCluster implements Cluster {
 
     private @Nullable String transferLeadership(@Nullable MemberId targetId, Duration timeout) {
         try {
-            var leader =
-                    new Switchover(gateway::status, gateway.members()::transferLeadership)
-                            .run(targetId, timeout);
+            Switchover.Transfer transfer =
+                    (target, limit) -> await(members -> members.transferLeadership(target, limit));
+            var leader = new Switchover(gateway::status, transfer).run(targetId, timeout);
             return leader == null ? null : leader.name();
         } catch (LogOperationException e) {
             throw failed(e, "the leadership was not handed over");
         } catch (InterruptedException e) {
-            throw stopped();
+            Thread.currentThread().interrupt();
+            throw StatementErrors.terminated();
         }
     }
 
@@ -467,10 +463,5 @@ public final class NodeCluster implements Cluster {
                         ? SqlState.CANNOT_CONNECT_NOW
                         : SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE;
         return new SqlException(state, what).withDetail(String.valueOf(e.getMessage()));
-    }
-
-    private static SqlException stopped() {
-        Thread.currentThread().interrupt();
-        return StatementErrors.terminated();
     }
 }

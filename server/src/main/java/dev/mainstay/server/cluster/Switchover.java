@@ -4,6 +4,8 @@ import dev.mainstay.consensus.LogOperationException;
 import dev.mainstay.consensus.LogOperationException.Kind;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.MemberStatus;
+import dev.mainstay.sql.error.ClusterWait;
+import dev.mainstay.sql.error.WaitEvent;
 import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.function.Supplier;
@@ -13,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// step down before its target is elected, and then any member can win.
 public final class Switchover {
 
-    private static final long POLL_MILLIS = 5;
+    private static final Duration POLL = Duration.ofMillis(5);
 
     /// The time limit of one request. A leader that is cut off never answers, and its successor
     /// must be asked before the caller's timeout is over.
@@ -60,7 +62,7 @@ public final class Switchover {
                     asked = tenure;
                 }
             }
-            Thread.sleep(POLL_MILLIS);
+            var _ = ClusterWait.of(WaitEvent.CLUSTER_CHANGE, end).pause(POLL);
         }
         return null;
     }

@@ -1,21 +1,19 @@
 package dev.mainstay.server.subscription;
 
 import dev.mainstay.sql.catalog.Subscription;
-import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.error.ClusterWait;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.WaitEvent;
 import dev.mainstay.sql.service.Publishers;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /// Serves the requests of DDL to a publisher. Each request runs on a thread of its own, so that the
 /// statement can be cancelled while the publisher is silent.
 public final class JdbcPublishers implements Publishers {
-    private static final long POLL_MILLIS = 50;
 
     @Override
     public Published describe(Subscription subscription) {
@@ -76,16 +74,9 @@ public final class JdbcPublishers implements Publishers {
         var answer = CompletableFuture.supplyAsync(request, Thread::startVirtualThread);
         boolean isAbandoned = true;
         try {
-            while (true) {
-                Interrupts.check();
-                try {
-                    var result = answer.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
-                    isAbandoned = false;
-                    return result;
-                } catch (TimeoutException _) {
-                    // The loop looks for a cancel request.
-                }
-            }
+            var _ = ClusterWait.withoutDeadline(WaitEvent.EXTERNAL_REPLY).untilDone(answer);
+            isAbandoned = false;
+            return answer.get();
         } catch (ExecutionException e) {
             throw e.getCause() instanceof SqlException failure
                     ? failure

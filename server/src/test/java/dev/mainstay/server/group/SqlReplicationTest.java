@@ -303,7 +303,7 @@ class SqlReplicationTest {
         }
         members.firewall().heal();
         committing.join();
-        session.await(() -> {});
+        session.await();
 
         var lost = session.takeLost();
         int kept = acknowledged.size() - lost.size();

@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.server.pgwire.DevServer;
 import dev.mainstay.server.pgwire.PgPort;
+import dev.mainstay.sql.error.ClusterWait;
+import dev.mainstay.sql.error.WaitEvent;
 import dev.mainstay.sql.txn.MemoryReplica;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
@@ -280,5 +283,15 @@ class CommitWaitTest {
 
             assertThat(answer(other, "INSERT INTO t VALUES (1)")).contains("synchronous");
         }
+    }
+
+    @Test
+    void theWaitOfAnImplicitCommit_obeysTheStatementsTimeout() throws SQLException {
+        answer("SET statement_timeout = 300");
+        replica.beforeNextCommit(() ->
+                ClusterWait.of(WaitEvent.WAL_WRITE, Duration.ofMinutes(1))
+                        .until(ClusterWait.CHECK_INTERVAL, () -> false));
+
+        assertThat(answer("INSERT INTO t VALUES (1)")).contains("statement timeout");
     }
 }

@@ -2,7 +2,9 @@ package dev.mainstay.sql.change;
 
 import dev.mainstay.sql.catalog.CatalogHistory;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.error.ClusterWait;
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.WaitEvent;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.service.ChangeHistory.Request;
 import dev.mainstay.statemachine.feed.Feed;
@@ -145,9 +147,9 @@ final class ChangeReader implements Iterator<@Nullable Object> {
         var feed = tables.transactions.store().feed();
         feed.subscribe(listener);
         try {
-            while (tables.transactions.store().lsn() <= history.lsn() && deadline.park(POLL)) {
-                env.checkCancelled();
-            }
+            var _ =
+                    ClusterWait.of(WaitEvent.LOG_APPLY, deadline)
+                            .until(POLL, () -> tables.transactions.store().lsn() > history.lsn());
         } finally {
             feed.unsubscribe(listener);
         }

@@ -1,8 +1,10 @@
 package dev.mainstay.sql.change;
 
+import dev.mainstay.sql.error.ClusterWait;
 import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.WaitEvent;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.service.ChangeHistory.Erasure;
 import dev.mainstay.sql.txn.ChangeLogKeys;
@@ -17,7 +19,6 @@ import dev.mainstay.statemachine.mvcc.HistoryHorizon;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.mvcc.VersionRecords;
-import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -80,13 +81,12 @@ final class HistoryEraser {
 
     /// Returns the slots that still lack a change up to a revision when the time is over.
     private List<StoredSlot> awaitSlots(long revision, Duration patience) {
-        var deadline = Deadline.in(patience);
+        var wait = ClusterWait.of(WaitEvent.REPLICATION_SLOT, patience);
         var behind = slotsBehind(revision);
         if (!behind.isEmpty() && patience.isPositive()) {
             env.sendNotice(Notice.notice("waiting for replication slots: " + names(behind)));
         }
-        while (!behind.isEmpty() && deadline.park(POLL)) {
-            env.checkCancelled();
+        while (!behind.isEmpty() && wait.pause(POLL)) {
             behind = slotsBehind(revision);
         }
         return behind;

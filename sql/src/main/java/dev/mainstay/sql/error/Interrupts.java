@@ -69,6 +69,11 @@ public final class Interrupts {
         }
     }
 
+    /// Returns whether nothing may abort this thread's work, as within [#hold].
+    public static boolean areHeld() {
+        return HANDLER.get() == null;
+    }
+
     /// Makes every [#check] run its thread's handler, until [#lower] is called as often.
     public static void raise() {
         PENDING.incrementAndGet();

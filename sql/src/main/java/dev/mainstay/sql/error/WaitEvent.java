@@ -21,6 +21,9 @@ public enum WaitEvent {
     /// Any member has yet to answer a request.
     MEMBER_REPLY("IPC", "MemberReply"),
 
+    /// A worker or another member has yet to compute a range of a parallel scan.
+    EXECUTE_GATHER("IPC", "ExecuteGather"),
+
     /// A read waits for a read index, and until this node has applied that index.
     READ_BARRIER("IPC", "ReadBarrier"),
 
@@ -30,7 +33,7 @@ public enum WaitEvent {
     /// This node has just started, or a new cluster has yet to agree on its format.
     NODE_START("IPC", "NodeStart"),
 
-    /// A switchover or a change of the members is under way.
+    /// A switchover, a change of the members, or a request to the archiver is under way.
     CLUSTER_CHANGE("IPC", "ClusterChange"),
 
     /// Another session uses a replication slot, or the slot's consumer is behind.

@@ -58,8 +58,8 @@ public interface Env {
     /// `DryRun`.
     default void beforeEffect() {}
 
-    /// Returns the next value of a random generator or a clock; see `DryRun`.
-    default Object generate(String generator, boolean isClock, Supplier<Object> next) {
+    /// Returns the next value of a random generator; see `DryRun`.
+    default Object generate(String generator, Supplier<Object> next) {
         return next.get();
     }
 

@@ -6,11 +6,13 @@ import java.util.Set;
 /// Makes every volatile built-in function tell its session before it runs, so that the dry run of a
 /// statement has no effects. A function that is added later ends a dry run by default.
 final class VolatileCalls {
-    /// These functions look for a dry run themselves.
-    private static final Set<String> AWARE = Set.of("nextval", "random");
+    /// These functions look for a dry run themselves, or have no effect.
+    private static final Set<String> AWARE = Set.of("nextval", "random", "clock_timestamp");
 
+    /// The real run gets the dry run's values of these functions. None may depend on the time, as
+    /// `uuidv7` does, because the real run may wait for a lock and reads a newer snapshot.
     private static final Set<String> GENERATORS =
-            Set.of("gen_random_uuid", "uuid_generate_v4", "uuidv4", "uuidv7", "clock_timestamp");
+            Set.of("gen_random_uuid", "uuid_generate_v4", "uuidv4");
 
     private VolatileCalls() {}
 
@@ -29,10 +31,7 @@ final class VolatileCalls {
     }
 
     private static Fn.Zero generator(String name, Fn.Zero function) {
-        boolean isClock = name.equals("clock_timestamp");
-        return call ->
-                call.env()
-                        .generate(name, isClock, () -> Objects.requireNonNull(function.call(call)));
+        return call -> call.env().generate(name, () -> Objects.requireNonNull(function.call(call)));
     }
 
     private static CallSite announce(CallSite call) {

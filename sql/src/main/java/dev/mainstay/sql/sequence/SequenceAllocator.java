@@ -1,7 +1,10 @@
 package dev.mainstay.sql.sequence;
 
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.ClusterWait;
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.StatementErrors;
+import dev.mainstay.sql.error.WaitEvent;
 import dev.mainstay.sql.sequence.SequenceRequest.Answer;
 import dev.mainstay.sql.sequence.SequenceRequest.Kind;
 import dev.mainstay.sql.table.TableLayout;
@@ -10,24 +13,42 @@ import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.txn.lock.LockBatch;
 import dev.mainstay.sql.txn.lock.LockOwner;
+import dev.mainstay.sql.txn.store.InternalCommits;
 import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.Keyspace;
-import org.jspecify.annotations.Nullable;
+import dev.mainstay.support.Backoff;
+import java.time.Duration;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// Allocates sequence values for the sessions of a node. The leader does it for all nodes, so that
 /// values come in order and `setval` takes effect everywhere at once. Thread-safe.
 public final class SequenceAllocator {
+
+    private static final Duration FIRST_PAUSE = Duration.ofMillis(2);
+    private static final Duration LONGEST_PAUSE = Duration.ofMillis(50);
 
     private final TransactionManager transactions;
     private final SequenceStore store;
 
     public SequenceAllocator(TransactionManager transactions) {
         this.transactions = transactions;
-        this.store = new SequenceStore(transactions);
+        this.store = new SequenceStore(transactions.store());
     }
 
     long next(SequenceDefinition sequence) {
         return ask(new SequenceRequest(Kind.NEXT, sequence, 0, false)).last();
+    }
+
+    /// Notes a draw. If its statement only assumes that this node leads, another leader may have
+    /// set the sequence before.
+    void noteDraw(Relation relation, Transaction transaction) {
+        transactions
+                .leaderSnapshots()
+                .dependOn(
+                        transaction,
+                        relation.storage(),
+                        () -> store.watchSets(SequenceDefinition.of(relation)));
     }
 
     /// Returns whether another node leads, and knows [#nextRange].
@@ -38,9 +59,8 @@ public final class SequenceAllocator {
 
     /// Draws at least one value, and at most `count`.
     SequenceRange nextRange(SequenceDefinition sequence, int count) {
-        var answer =
-                askRemoteLeader(new SequenceRequest(Kind.NEXT_RANGE, sequence, 0, false, count));
-        return answer == null ? store.nextRange(sequence, 1) : SequenceRange.decode(answer);
+        var request = new SequenceRequest(Kind.NEXT_RANGE, sequence, 0, false, count);
+        return atLeader(request, () -> store.nextRange(sequence, 1), SequenceRange::decode);
     }
 
     /// Returns the last `count` values of a range. They stay a gap if that fails, or if the
@@ -89,20 +109,35 @@ public final class SequenceAllocator {
     }
 
     private Answer ask(SequenceRequest question) {
-        var answer = askRemoteLeader(question);
-        return answer == null ? execute(question) : Answer.decode(answer);
+        return atLeader(question, () -> execute(question), Answer::decode);
     }
 
-    /// Returns null if this node leads.
-    private byte @Nullable [] askRemoteLeader(SequenceRequest question) {
-        while (transactions.store().term() == 0) {
+    /// Repeats a request until a leader has served it. A value that was drawn and never arrived
+    /// leaves a gap.
+    ///
+    /// @param here serves the request if this node leads
+    private <T> T atLeader(SequenceRequest request, Supplier<T> here, Function<byte[], T> decoder) {
+        var replica = transactions.store();
+        var backoff = new Backoff(FIRST_PAUSE, LONGEST_PAUSE);
+        ClusterWait retries = null;
+        while (true) {
             try {
-                return transactions.sendSequenceRequest(question.encode());
+                return replica.term() != 0
+                        ? here.get()
+                        : decoder.apply(transactions.sendSequenceRequest(request.encode()));
             } catch (LockOwner.LostException _) {
-                // Retries. A value that was allocated and never arrived leaves a gap.
+                if (retries == null) {
+                    retries = ClusterWait.of(WaitEvent.LEADER_SEARCH, replica.timeout());
+                }
+                if (!retries.pause(backoff.next())) {
+                    throw request.kind() == Kind.SET
+                            ? InternalCommits.unknown()
+                            : StatementErrors.noLeader()
+                                    .withDetail(
+                                            "This node cannot ask the leader about a sequence.");
+                }
             }
         }
-        return null;
     }
 
     /// Serves another node's request. Throws [LockOwner.LostException] if this node does not lead.
@@ -126,13 +161,13 @@ public final class SequenceAllocator {
     /// Draws for a statement that has not run yet. Returns no bytes if nothing was drawn.
     private byte[] drawAhead(SequenceRequest request) {
         var replica = transactions.store();
-        replica.catchUp();
+        replica.awaitCaughtUp();
         try (var before = replica.open()) {
             long revision = before.position().revision();
             return willBeUsed(request, revision)
                     ? new LockBatch.Drawn(execute(request).last(), revision).encode()
                     : new byte[0];
-        } catch (SqlException _) {
+        } catch (LockOwner.LostException | SqlException _) {
             // The statement meets the error when it draws.
             return new byte[0];
         }
@@ -153,7 +188,7 @@ public final class SequenceAllocator {
         return switch (question.kind()) {
             case NEXT, NEXT_AHEAD, NEXT_AT_REVISION -> new Answer(store.next(target), true, 0);
             case SET -> {
-                store.set(target, question.value(), question.isCalled());
+                store.set(target, question.value(), question.isCalled(), question.stamp());
                 yield new Answer(question.value(), question.isCalled(), 0);
             }
             case LOOK -> {

@@ -9,8 +9,25 @@ import dev.mainstay.statemachine.mvcc.ByteSource;
 ///
 /// @param value the argument of SET, like `isCalled`
 /// @param count the number of values that NEXT_RANGE wants, or GIVE_BACK returns
+/// @param stamp is the same in all attempts of one SET; see [SequenceStore]
 record SequenceRequest(
-        Kind kind, SequenceDefinition counted, long value, boolean isCalled, int count) {
+        Kind kind,
+        SequenceDefinition counted,
+        long value,
+        boolean isCalled,
+        int count,
+        long stamp) {
+
+    SequenceRequest(
+            Kind kind, SequenceDefinition counted, long value, boolean isCalled, int count) {
+        this(
+                kind,
+                counted,
+                value,
+                isCalled,
+                count,
+                kind == Kind.SET ? SequenceStore.newStamp() : 0);
+    }
 
     SequenceRequest(Kind kind, SequenceDefinition counted, long value, boolean isCalled) {
         this(kind, counted, value, isCalled, 0);
@@ -86,6 +103,7 @@ record SequenceRequest(
                 .int8(definition.isCycling() ? 1 : 0)
                 .int64(definition.first())
                 .int32(count)
+                .int64(stamp)
                 .toByteArray();
     }
 
@@ -110,8 +128,14 @@ record SequenceRequest(
                         0,
                         false,
                         in.int64());
-        int count = kind == Kind.NEXT_RANGE || kind == Kind.GIVE_BACK ? in.int32() : 0;
+        int count = in.remaining() > 0 ? in.int32() : 0;
+        long stamp = in.remaining() > 0 ? in.int64() : SequenceStore.newStamp();
         return new SequenceRequest(
-                kind, new SequenceDefinition(name, storage, definition), value, isCalled, count);
+                kind,
+                new SequenceDefinition(name, storage, definition),
+                value,
+                isCalled,
+                count,
+                stamp);
     }
 }

@@ -1,24 +1,38 @@
 package dev.mainstay.sql.sequence;
 
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.table.TableLayout;
-import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.StoredValue;
 import dev.mainstay.sql.txn.Transaction;
-import dev.mainstay.sql.txn.TransactionManager;
+import dev.mainstay.sql.txn.lock.LockOwner;
+import dev.mainstay.sql.txn.store.InternalCommits;
+import dev.mainstay.sql.txn.store.ReplicatedStore;
+import dev.mainstay.sql.txn.store.ReplicatedStore.Effects;
+import dev.mainstay.sql.txn.store.ReservationLock;
+import dev.mainstay.statemachine.command.Command.Expect;
+import dev.mainstay.statemachine.command.Command.Write;
+import dev.mainstay.statemachine.mvcc.Key;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.Function;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The leader's state of the sequences. It reserves blocks of values in the store, and hands them
 /// out from memory. Thread-safe.
+///
+/// A write is valid only in the term in which this node leads, because the next leader may have a
+/// block already. Methods that write throw [LockOwner.LostException] if that term is over.
+///
+/// Each write has a *stamp*. `setval` stores a random one, and a reservation adds 1. So the stamp
+/// tells both whether another node has written, and whether the sequence was set.
 final class SequenceStore {
 
     /// The state of a sequence. While `isCalled` is false, the next value is `last` itself.
@@ -31,13 +45,15 @@ final class SequenceStore {
     /// How long a block should last.
     private static final long BLOCK_NANOS = 500_000_000;
 
-    private final TransactionManager transactions;
+    private final ReplicatedStore replica;
 
     /// By storage number.
     private final Map<Integer, Block> blocks = new ConcurrentHashMap<>();
 
-    /// The unused rest of a reserved block. Guarded by itself.
-    private static final class Block {
+    /// The unused rest of a reserved block. Guarded by its lock.
+    private final class Block {
+
+        private final ReservationLock lock = new ReservationLock(replica);
 
         private @Nullable Position position;
 
@@ -52,60 +68,61 @@ final class SequenceStore {
         private int size = BLOCK_MIN;
         private long reservedAt;
 
-        /// The random stamp of this node's last write, which reveals writes of other nodes.
-        private long stamp;
+        /// The stamp of this node's last write, or 0. Volatile: written under the lock.
+        private volatile long stamp;
+
+        /// The LSN at which the store last had that stamp.
+        private long checkedLsn;
 
         /// The ticket of the range that ends at `position`, while nothing else has used the
         /// sequence since; else 0.
         private long ticket;
     }
 
-    SequenceStore(TransactionManager transactions) {
-        this.transactions = transactions;
+    SequenceStore(ReplicatedStore replica) {
+        this.replica = replica;
+    }
+
+    private Block block(SequenceDefinition target) {
+        return blocks.computeIfAbsent(target.storage(), _ -> new Block());
     }
 
     long next(SequenceDefinition target) {
-        var block = blocks.computeIfAbsent(target.storage(), _ -> new Block());
-        synchronized (block) {
-            long term = transactions.store().term();
-            if (!isUsable(block, target, term)) {
-                block.term = term;
+        var block = block(target);
+        return block.lock.call(() -> {
+            if (!isUsable(block, target)) {
                 reserve(target, block);
             }
-            var position = block.position;
-            if (position == null) {
-                throw new IllegalStateException("nothing reserved");
-            }
-            var next = step(target, position);
+            var next = step(target, Objects.requireNonNull(block.position));
             block.position = next;
             block.left--;
             block.ticket = 0;
             return next.last();
-        }
+        });
     }
 
     /// Draws up to `wanted` values from one block. A cycling sequence gives only one, because the
     /// values might not be consecutive.
     SequenceRange nextRange(SequenceDefinition target, int wanted) {
-        var block = blocks.computeIfAbsent(target.storage(), _ -> new Block());
-        synchronized (block) {
+        var block = block(target);
+        return block.lock.call(() -> {
             long first = next(target);
             int further = target.definition().isCycling() ? 0 : Math.min(wanted - 1, block.left);
             advance(target, block, further);
             block.ticket = ThreadLocalRandom.current().nextLong() | 1;
             return new SequenceRange(first, 1 + further, block.ticket);
-        }
+        });
     }
 
     /// Takes back the last values of a range, unless the sequence has been used since.
     void takeBack(SequenceDefinition target, long ticket, int count) {
-        var block = blocks.computeIfAbsent(target.storage(), _ -> new Block());
-        synchronized (block) {
+        var block = block(target);
+        block.lock.run(() -> {
             if (block.ticket == ticket) {
                 block.ticket = 0;
                 advance(target, block, -count);
             }
-        }
+        });
     }
 
     private static void advance(SequenceDefinition target, Block block, int steps) {
@@ -114,8 +131,19 @@ final class SequenceStore {
         block.left -= steps;
     }
 
-    private static boolean isUsable(Block block, SequenceDefinition target, long term) {
-        return block.left > 0 && block.term == term && target.definition().equals(block.definition);
+    private boolean isUsable(Block block, SequenceDefinition target) {
+        if (block.left == 0
+                || block.term != replica.term()
+                || !target.definition().equals(block.definition)) {
+            return false;
+        }
+        // A deposed leader of release 0.4 or earlier can still write in this term.
+        long lsn = replica.lsn();
+        if (lsn != block.checkedLsn && stamp(row(target)) != block.stamp) {
+            return false;
+        }
+        block.checkedLsn = lsn;
+        return true;
     }
 
     /// Returns the position after one more value. Fails with 2200H at the sequence's limit.
@@ -161,63 +189,91 @@ final class SequenceStore {
         block.size = Math.clamp(wanted, BLOCK_MIN, Math.min(BLOCK_MAX, block.size * 2));
 
         block.reservedAt = now;
-        write(
-                target,
-                block,
-                from -> {
-                    var end = step(target, from);
-                    int count = 1;
-                    try {
-                        for (; count < block.size; count++) {
-                            end = step(target, end);
-                        }
-                    } catch (SqlException _) {
-                        // The last block ends at the sequence's limit.
-                    }
-                    block.position = from;
-                    block.left = count;
-                    block.definition = target.definition();
-                    return end;
-                });
+        while (!tryReserve(target, block)) {
+            Interrupts.check();
+        }
     }
 
-    /// Moves the stored position, in a transaction of its own.
-    private void write(SequenceDefinition target, Block block, Function<Position, Position> move) {
-        block.ticket = 0;
-        while (true) {
-            try (var internal = transactions.beginInternal()) {
-                var transaction = internal.transaction();
-                var key = key(target);
-                var stored = transaction.getNewest(key);
-                var next = move.apply(position(target, block, stored));
-                long stamp = ThreadLocalRandom.current().nextLong();
-                if (stored == null) {
-                    transaction.readSet().expectAbsent(key);
-                } else {
-                    transaction.readSet().expectRevision(key, stored.revision());
-                }
-                transaction.put(key, encode(next, stamp));
-                internal.commit();
-                block.stamp = stamp;
-                return;
-            } catch (SqlException e) {
-                if (e.state() != SqlState.T_R_SERIALIZATION_FAILURE) {
-                    block.left = 0;
-                    throw e;
-                }
+    private boolean tryReserve(SequenceDefinition target, Block block) {
+        var row = row(target);
+        var from = position(target, block, row);
+        var end = step(target, from);
+        int count = 1;
+        try {
+            for (; count < block.size; count++) {
+                end = step(target, end);
             }
+        } catch (SqlException _) {
+            // The last block ends at the sequence's limit.
         }
+        if (!tryWrite(target, block, row, end, stamp(row) == 0 ? newStamp() : stamp(row) + 1)) {
+            return false;
+        }
+        block.position = from;
+        block.left = count;
+        block.definition = target.definition();
+        return true;
+    }
+
+    /// Gives up the block, and stores a position in a commit of its own. Returns false if `row` is
+    /// no longer the stored version.
+    private boolean tryWrite(
+            SequenceDefinition target,
+            Block block,
+            @Nullable StoredValue row,
+            Position position,
+            long stamp) {
+        block.ticket = 0;
+        block.left = 0;
+        block.term = replica.term();
+        if (block.term == 0) {
+            throw new LockOwner.LostException();
+        }
+        var key = Key.wrap(key(target));
+        var write = new Write.Put(key, encode(position, stamp));
+        Expect unchanged =
+                row == null ? new Expect.Absent(key) : new Expect.AtRevision(key, row.revision());
+        var effects = new Effects(replica.newId(), List.of(write), List.of(unchanged));
+        var inTerm = effects.under(effects.id(), block.term);
+        return switch (InternalCommits.run(() -> replica.commitForClient(inTerm))) {
+            case WRONG_TERM -> throw new LockOwner.LostException();
+            case CONFLICT -> false;
+            case COMMITTED -> {
+                block.stamp = stamp;
+                block.position = position;
+                yield true;
+            }
+        };
+    }
+
+    private @Nullable StoredValue row(SequenceDefinition target) {
+        return StoredValue.of(replica.record(key(target)));
+    }
+
+    static long newStamp() {
+        return ThreadLocalRandom.current().nextLong() | 1;
+    }
+
+    private static long stamp(@Nullable StoredValue row) {
+        return row == null ? 0 : ByteBuffer.wrap(row.value()).getLong(row.offset() + STAMP_OFFSET);
+    }
+
+    /// Returns whether a row is the write with this stamp, or only reservations have followed.
+    private static boolean descendsFrom(@Nullable StoredValue row, long stamp) {
+        return (stamp(row) - stamp) >>> Integer.SIZE == 0;
+    }
+
+    /// Returns a test of whether the sequence has been set since this node's last write so far.
+    BooleanSupplier watchSets(SequenceDefinition target) {
+        long stamp = block(target).stamp;
+        return () -> stamp != 0 && !descendsFrom(row(target), stamp);
     }
 
     /// Returns the true position: the one in memory, unless another node has written since.
     private static Position position(
             SequenceDefinition target, Block block, @Nullable StoredValue row) {
         var known = block.position;
-        boolean isOwn =
-                row != null
-                        && ByteBuffer.wrap(row.value()).getLong(row.offset() + STAMP_OFFSET)
-                                == block.stamp;
-        return known != null && isOwn ? known : stored(target, row);
+        return known != null && stamp(row) == block.stamp ? known : stored(target, row);
     }
 
     static Position stored(SequenceDefinition target, @Nullable StoredValue row) {
@@ -246,7 +302,9 @@ final class SequenceStore {
         return TableLayout.prefix(target.storage());
     }
 
-    void set(SequenceDefinition target, long value, boolean isCalled) {
+    /// Executes `setval`, unless an earlier attempt with this stamp has. Setting the sequence twice
+    /// would repeat the values that were drawn in between.
+    void set(SequenceDefinition target, long value, boolean isCalled, long stamp) {
         var sequence = target.definition();
         if (value < sequence.min() || value > sequence.max()) {
             throw SqlErrors.numberOutOfRange(
@@ -260,36 +318,26 @@ final class SequenceStore {
                             + sequence.max()
                             + ")");
         }
-        var block = blocks.computeIfAbsent(target.storage(), _ -> new Block());
-        synchronized (block) {
-            block.left = 0;
-            var position = new Position(value, isCalled);
-            write(target, block, _ -> position);
-            block.position = position;
-        }
+        var block = block(target);
+        var position = new Position(value, isCalled);
+        block.lock.run(() -> {
+            var row = row(target);
+            while (!descendsFrom(row, stamp) && !tryWrite(target, block, row, position, stamp)) {
+                Interrupts.check();
+                row = row(target);
+            }
+        });
     }
 
     /// Returns the position that `SELECT … FROM` the sequence shows.
     Position position(SequenceDefinition target) {
-        var block = blocks.computeIfAbsent(target.storage(), _ -> new Block());
-        var transaction = transactions.begin(Isolation.READ_COMMITTED, true, 0);
-        try {
-            synchronized (block) {
-                return position(target, block, transaction.getNewest(key(target)));
-            }
-        } finally {
-            transactions.rollback(transaction);
-        }
+        var block = block(target);
+        return block.lock.call(() -> position(target, block, row(target)));
     }
 
     /// Returns how many values this node can hand out without another commit.
     int reserved(SequenceDefinition target) {
-        var block = blocks.get(target.storage());
-        if (block == null) {
-            return 0;
-        }
-        synchronized (block) {
-            return isUsable(block, target, transactions.store().term()) ? block.left : 0;
-        }
+        var block = block(target);
+        return block.lock.call(() -> isUsable(block, target) ? block.left : 0);
     }
 }

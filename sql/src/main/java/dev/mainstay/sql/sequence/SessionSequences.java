@@ -98,6 +98,7 @@ public final class SessionSequences implements Sequences {
             return allocator.assumeNext(relation, transaction, env.catalog().epoch());
         }
         long value = draws.next(relation, transaction.dryRun);
+        allocator.noteDraw(relation, transaction);
         env.session().retries().save(new Saved(relation.oid()), () -> save(relation.oid()));
         given.put(relation.oid(), value);
         lastUsed = relation.oid();

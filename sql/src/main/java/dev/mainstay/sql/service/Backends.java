@@ -12,7 +12,7 @@ public interface Backends {
     ///
     /// @param state such as `idle in transaction`
     /// @param clientAddress null for an in-process session
-    /// @param waitsFor the `locktype` of the awaited lock, `SyncRep`, or null
+    /// @param waitsFor the `locktype` of the awaited lock, or null
     record Activity(
             int processId,
             int databaseOid,
@@ -34,7 +34,7 @@ public interface Backends {
 
         public @Nullable String waitEventType() {
             if (waitsFor != null) {
-                return waitsFor.equals("SyncRep") ? "IPC" : "Lock";
+                return "Lock";
             }
             return otherWait == null ? null : otherWait.type;
         }

@@ -81,6 +81,17 @@ public final class Cancellation {
         isRunning = true;
     }
 
+    /// Lets requests end the implicit commit that follows the last statement.
+    synchronized void beginCommit() {
+        end();
+        reason = null;
+        isRunning = true;
+        if (isPending) {
+            reason = BY_USER;
+            Interrupts.raise();
+        }
+    }
+
     /// Runs `wait` so that a request ends only the wait, also within a step that is running.
     void runCancellable(Runnable wait) {
         boolean isNested = isRunning;
@@ -122,7 +133,8 @@ public final class Cancellation {
         return isWriting;
     }
 
-    synchronized void end() {
+    /// Ends the step. A later request can only end the next step.
+    public synchronized void end() {
         if (isRunning && reason != null) {
             Interrupts.lower();
         }

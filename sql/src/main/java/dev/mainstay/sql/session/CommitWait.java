@@ -4,6 +4,7 @@ import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.WaitEvent;
 import dev.mainstay.sql.setting.StandbyNames;
 import dev.mainstay.sql.txn.store.SessionAsyncCommits;
 import dev.mainstay.sql.txn.store.SyncStandbyRule;
@@ -19,17 +20,11 @@ public final class CommitWait {
 
     private static final Duration POLL = Duration.ofMillis(50);
 
-    /// PostgreSQL's `wait_event` for this wait.
-    public static final String EVENT = "SyncRep";
-
     /// The values of `synchronous_commit`, weakest first.
     private static final List<String> LEVELS =
             List.of("off", "local", "remote_write", "on", "remote_apply");
 
     private final SessionContext context;
-
-    /// Volatile: read for `pg_stat_activity`.
-    volatile boolean isWaiting;
 
     /// The last value of `synchronous_standby_names`, and its parsed form.
     private String text = "";
@@ -85,14 +80,14 @@ public final class CommitWait {
     void await(SyncStandbyRule first) {
         long timeout = context.settings.number("ha.sync_wait_timeout");
         long begin = System.nanoTime();
-        isWaiting = true;
+        var outer = context.interrupts.show(WaitEvent.SYNC_REP);
         try {
             // The transaction has committed, so no cancel request may become an error.
             context.cancellation.runCancellable(() -> poll(first, timeout));
         } catch (SqlException e) {
             warn("canceling wait for synchronous replication due to user request");
         } finally {
-            isWaiting = false;
+            var _ = context.interrupts.show(outer);
 
             context.node.transactions().store().recordStandbyWait(System.nanoTime() - begin);
         }

@@ -13,9 +13,11 @@ import dev.mainstay.sql.memory.HeapUser;
 import dev.mainstay.sql.memory.NodeHeap;
 import dev.mainstay.sql.spill.TempFileQuota;
 import dev.mainstay.sql.type.PgType;
+import dev.mainstay.support.Deadline;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +39,12 @@ public final class InterruptScope implements HeapUser.Owner, ClusterWait.Waiter 
 
     /// Volatile: written by the watchdog before it terminates the session.
     private volatile boolean hasOverdueSnapshot;
+
+    /// What the last statement has left of its `statement_timeout`; null without a timeout.
+    private @Nullable Duration timeLeft;
+
+    /// When the waits of the running implicit commit time out, if they do.
+    private @Nullable Deadline commitDeadline;
 
     InterruptScope(SessionContext context) {
         this.context = context;
@@ -102,7 +110,7 @@ public final class InterruptScope implements HeapUser.Owner, ClusterWait.Waiter 
     }
 
     /// Starts `statement_timeout`, begins to accept cancel requests, and waits for admission.
-    @Nullable Future<?> startTimeout() {
+    @Nullable ScheduledFuture<?> startTimeout() {
         context.cancellation.begin();
         var timeout = scheduleTimeout();
         var state = context.block.state();
@@ -118,7 +126,7 @@ public final class InterruptScope implements HeapUser.Owner, ClusterWait.Waiter 
         return timeout;
     }
 
-    private @Nullable Future<?> scheduleTimeout() {
+    private @Nullable ScheduledFuture<?> scheduleTimeout() {
         long millis = context.settings.limits().statementTimeoutMillis();
         return millis == 0
                 ? null
@@ -130,11 +138,34 @@ public final class InterruptScope implements HeapUser.Owner, ClusterWait.Waiter 
                                 TimeUnit.MILLISECONDS);
     }
 
-    void endTimeout(@Nullable Future<?> timeout) {
+    void endTimeout(@Nullable ScheduledFuture<?> timeout) {
         context.cancellation.end();
         held.clear();
+        timeLeft = null;
         if (timeout != null) {
+            timeLeft = Duration.ofNanos(timeout.getDelay(TimeUnit.NANOSECONDS));
             timeout.cancel(false);
+        }
+    }
+
+    /// Commits the implicit transaction. The rest of the last statement's timeout limits each
+    /// [ClusterWait] of the commit. As in PostgreSQL, it does not limit what the commit computes.
+    void commitImplicit() {
+        context.cancellation.beginCommit();
+        commitDeadline = timeLeft == null ? null : Deadline.in(timeLeft);
+        try {
+            context.commit();
+        } finally {
+            commitDeadline = null;
+            context.cancellation.end();
+        }
+    }
+
+    @Override
+    public void checkWait() {
+        Interrupts.check();
+        if (commitDeadline != null && commitDeadline.hasPassed() && !Interrupts.areHeld()) {
+            throw new SqlException(SqlState.QUERY_CANCELED, Cancellation.BY_TIMEOUT);
         }
     }
 

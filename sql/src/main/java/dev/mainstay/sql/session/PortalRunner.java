@@ -242,7 +242,7 @@ final class PortalRunner {
     /// Repeats Bind and Execute in a new transaction.
     private void executeAgain(Portal portal, long max) {
         context.block.start(context.env.statementMicros());
-        var compiled = compiler.refresh(portal.compiled);
+        var compiled = context.interrupts.timed(() -> compiler.refresh(portal.compiled));
         var again =
                 newPortal(portal.name, compiled, portal.arguments, portal.formats, portal.options);
         context.portals.add(again);
@@ -356,7 +356,7 @@ final class PortalRunner {
 
     private void commitImplicit() {
         if (context.block.state() == TransactionBlock.State.IMPLICIT) {
-            context.commit();
+            context.interrupts.commitImplicit();
         }
     }
 

@@ -12,7 +12,7 @@ final class ReadMode {
     private final Sessions node;
     private Recency recency = Recency.STRICT;
 
-    /// What `auto` means on a standby if [#areStandbysFresh]; null in another mode or role.
+    /// What `auto` means on a standby if [Sessions#areStandbysFresh]; null in another mode or role.
     private @Nullable Recency leased;
 
     /// The settings' change count and the standby state from which `recency` was derived.
@@ -34,17 +34,8 @@ final class ReadMode {
             recency = recency(mode(name));
             leased = isLocal && name.equals("auto") ? recency(Recency.Mode.LEASED) : null;
         }
-        return leased != null && areStandbysFresh() ? leased : recency;
-    }
-
-    /// Reads the setting for each statement, so that a session that was shown `all` never reads
-    /// stale data afterwards. A standby cluster, and a node whose replay is paused or delayed, are
-    /// behind on purpose.
-    private boolean areStandbysFresh() {
-        var store = node.transactions().store();
-        return "all".equalsIgnoreCase(node.systemValues().get("ha.read_leases"))
-                && !store.isReadOnly()
-                && store.replay().position() == null;
+        // Asked for each statement, so that a session that was shown `all` never reads stale data.
+        return leased != null && node.areStandbysFresh() ? leased : recency;
     }
 
     private Recency recency(Recency.Mode mode) {

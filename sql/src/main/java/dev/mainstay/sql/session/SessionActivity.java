@@ -112,7 +112,7 @@ public final class SessionActivity {
                 state(block),
                 query,
                 context.tracking.queryId(),
-                context.commitWait.isWaiting ? CommitWait.EVENT : context.waitsFor(),
+                context.waitsFor(),
                 isRunning || context.login.address() == null
                         ? context.waitEvent
                         : WaitEvent.CLIENT_READ);

@@ -36,7 +36,7 @@ final class SessionCommits {
     /// Returns an LSN that covers all commits of this session; 0 if there was none.
     long committedLsn() {
         if (isLsnPending) {
-            async.await(() -> {});
+            async.await();
             committedLsn = transactions.store().lsn();
             isLsnPending = false;
         }
@@ -66,7 +66,7 @@ final class SessionCommits {
             transactions.commit(current, async, asyncAuthor, timeout);
         } else {
             try {
-                async.await(current::checkCancelled);
+                async.await();
                 async.checkNothingLost();
             } catch (RuntimeException | Error e) {
                 transactions.rollback(current);

@@ -2,6 +2,7 @@ package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.SessionCatalog;
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -209,7 +210,7 @@ public final class SessionContext {
         }
         statement++;
         postponed.forget();
-        if (block.awaitAsyncCommits(needed.readsRows(), cancellation::check)) {
+        if (block.awaitAsyncCommits(needed.readsRows())) {
             lostCommits.report();
         }
         if (isInside || !needed.isDeferred()) {
@@ -290,7 +291,7 @@ public final class SessionContext {
         Supplier<T> nested =
                 () -> {
                     isInside = true;
-                    if (isFixed && block.awaitAsyncCommits(true, cancellation::check)) {
+                    if (isFixed && block.awaitAsyncCommits(true)) {
                         // Only a caller that reads nothing itself gets here; others have waited.
                         env.begin(block.beginStatement(ReadProof.NONE));
                     }
@@ -411,18 +412,25 @@ public final class SessionContext {
             if (hasWritten) {
                 waitEvent = null;
             }
-            env.endTransaction();
-            locks.endTransaction();
+            endTransaction();
             portalsBefore = portals.created();
         }
         counters.commits.increment();
-        listening.commit();
+        Interrupts.hold(listening::commit);
         if (copies != null) {
             commitWait.await(copies);
         }
         if (hasWritten) {
             statistics.commits().add(System.nanoTime() - began);
         }
+    }
+
+    /// The transaction's outcome is settled, and no interrupt may replace it by an error.
+    private void endTransaction() {
+        Interrupts.hold(() -> {
+            env.endTransaction();
+            locks.endTransaction();
+        });
     }
 
     /// The checks run before the commit itself, because triggers may send notifications.
@@ -450,8 +458,7 @@ public final class SessionContext {
             portals.endTransaction();
         } finally {
             block.rollback();
-            env.endTransaction();
-            locks.endTransaction();
+            endTransaction();
             listening.rollback();
             portalsBefore = portals.created();
         }

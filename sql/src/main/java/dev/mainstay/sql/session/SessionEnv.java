@@ -273,7 +273,7 @@ public final class SessionEnv implements Env {
             context.attempt.save(this, this::saveRandom);
             return random.nextDouble();
         }
-        return (double) generate("random", false, random::nextDouble);
+        return (double) generate("random", random::nextDouble);
     }
 
     @Override
@@ -285,9 +285,9 @@ public final class SessionEnv implements Env {
     }
 
     @Override
-    public Object generate(String generator, boolean isClock, Supplier<Object> next) {
+    public Object generate(String generator, Supplier<Object> next) {
         var begun = context.block.begun();
-        return begun == null ? next.get() : begun.dryRun.generate(generator, isClock, next);
+        return begun == null ? next.get() : begun.dryRun.generate(generator, next);
     }
 
     @Override

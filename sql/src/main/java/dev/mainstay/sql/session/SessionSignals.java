@@ -1,8 +1,9 @@
 package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.catalog.CatalogView.Role;
-import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.error.ClusterWait;
 import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.error.WaitEvent;
 import dev.mainstay.sql.service.BackendSignals;
 import dev.mainstay.sql.service.MemberRequest.AboutSessions;
 import dev.mainstay.sql.service.MemberRequest.SessionReport;
@@ -79,8 +80,7 @@ public final class SessionSignals implements BackendSignals {
                 others.forEach(other ->
                         ask(other.member, new SignalSession(Signal.TERMINATE, other.processId)));
             }
-            var _ = deadline.park(backoff.next());
-            Interrupts.check();
+            var _ = ClusterWait.of(WaitEvent.MEMBER_REPLY, deadline).pause(backoff.next());
         }
     }
 

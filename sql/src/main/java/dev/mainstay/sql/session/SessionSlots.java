@@ -6,9 +6,11 @@ import dev.mainstay.sql.change.SlotStore;
 import dev.mainstay.sql.change.StoredSlot;
 import dev.mainstay.sql.decode.LogicalDecoder;
 import dev.mainstay.sql.decode.SlotChanges;
+import dev.mainstay.sql.error.ClusterWait;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.WaitEvent;
 import dev.mainstay.sql.service.MemberRequest.SessionReport;
 import dev.mainstay.sql.service.ReplicationSlots;
 import dev.mainstay.sql.txn.ChangeRecord;
@@ -30,8 +32,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -45,7 +45,7 @@ public final class SessionSlots implements ReplicationSlots {
     /// How long to wait for a slot that is in use. Its last client may have left a moment ago.
     private static final Duration PATIENCE = Duration.ofMillis(500);
 
-    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(20);
 
     private final SessionContext context;
     private final Map<String, SlotLock> locks = new ConcurrentHashMap<>();
@@ -285,8 +285,7 @@ public final class SessionSlots implements ReplicationSlots {
             if (!waits && deadline.hasPassed()) {
                 return false;
             }
-            LockSupport.parkNanos(RETRY_NANOS);
-            context.cancellation.check();
+            var _ = ClusterWait.withoutDeadline(WaitEvent.REPLICATION_SLOT).pause(RETRY_PAUSE);
         }
     }
 

@@ -35,6 +35,12 @@ import org.jspecify.annotations.Nullable;
 /// The sessions of one node, and the state that they share. Thread-safe.
 public final class Sessions implements Backends, AutoCloseable {
 
+    private static final Duration LOGIN_WAIT = Duration.ofMillis(500);
+
+    /// The wait of a login if [#areStandbysFresh]. An operator must still get into a node that
+    /// lags.
+    private static final Duration FRESH_LOGIN_WAIT = Duration.ofSeconds(4);
+
     /// A process id has the node's number above these bits.
     private static final int SEQUENCE_BITS = 20;
 
@@ -198,7 +204,16 @@ public final class Sessions implements Backends, AutoCloseable {
     /// Waits briefly before a login for roles and passwords that were just changed on another node.
     /// A node without a leader uses what it has, as a PostgreSQL standby does.
     public void tryCatchUp() {
-        transactions.store().tryCatchUp();
+        transactions.store().tryCatchUp(areStandbysFresh() ? FRESH_LOGIN_WAIT : LOGIN_WAIT);
+    }
+
+    /// Returns whether a session on a follower sees every acknowledged commit by default. A standby
+    /// cluster, and a node whose replay is paused or delayed, are behind on purpose.
+    boolean areStandbysFresh() {
+        var store = transactions.store();
+        return "all".equalsIgnoreCase(systemValues().get("ha.read_leases"))
+                && !store.isReadOnly()
+                && store.replay().position() == null;
     }
 
     /// Returns this node's newest catalog of the first database, which also has the roles and the

@@ -2,6 +2,7 @@ package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.ast.SessionStmt.TransactionStmt;
 import dev.mainstay.sql.ast.Statement;
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.setting.SessionSettings;
@@ -103,11 +104,11 @@ public final class TransactionBlock {
 
     /// Before a statement that reads, waits until the session's asynchronous commits are visible.
     /// Returns whether it had to wait.
-    boolean awaitAsyncCommits(boolean isProven, Runnable check) {
+    boolean awaitAsyncCommits(boolean isProven) {
         if (!context.commits.async.isInFlight() || !(isProven || modes.isSnapshotKept())) {
             return false;
         }
-        context.commits.async.await(check);
+        context.commits.async.await();
         return true;
     }
 
@@ -135,10 +136,11 @@ public final class TransactionBlock {
         boolean hasLeader = recency.isLinearizable() || !transactions.store().isStandby();
         boolean locksReads = !modes.isLocal() && !context.role.isStandby() && hasLeader;
         current.tables().setLocksReads(locksReads);
-        if (locksReads
-                && modes.isSnapshotFixed()
+        // A session that has become a standby needs the leader only if a new standby would.
+        if (modes.isSnapshotFixed()
                 && proof != ReadProof.NONE
-                && !context.postponed.isBeginning()) {
+                && !context.postponed.isBeginning()
+                && (locksReads || readMode.recency(true).isLinearizable())) {
             current.prefetch.proveCatalog();
         }
         if (!modes.hasSnapshot()) {
@@ -257,7 +259,7 @@ public final class TransactionBlock {
             if (current != null) {
                 context.commits.commit(current, asyncAuthor);
             }
-            settings.commit();
+            Interrupts.hold(settings::commit);
         } catch (RuntimeException | Error e) {
             settings.rollback();
             throw e;

@@ -61,7 +61,7 @@ final class AsyncCommits {
         }
         long term = store.term();
         if (session.isInFlight() && session.term() != term) {
-            session.await(transaction::checkCancelled);
+            session.await();
         }
         boolean isAfterOthers = session.isInFlight();
         session.checkNothingLost();

@@ -44,14 +44,13 @@ public final class DryRun {
     private @Nullable ReadView replaced;
 
     private boolean fixesSnapshot;
-    private boolean hasScanned;
     private boolean hasReadUnlocked;
     private final List<LockBatch.Draw> draws = new ArrayList<>(0);
 
     /// The sequence of each of `draws`.
     private final List<Object> sequences = new ArrayList<>(0);
 
-    /// What the real run gets in place of new sequence values, and of new random or clock values.
+    /// What the real run gets in place of new sequence values, and of new random values.
     private final List<Value> drawn = new ArrayList<>(0);
 
     private final List<Value> generated = new ArrayList<>(0);
@@ -89,7 +88,6 @@ public final class DryRun {
                         ? transaction.snapshots().view()
                         : null;
         fixesSnapshot = isSnapshotNew && replaced == null;
-        hasScanned = false;
         hasReadUnlocked = false;
         draws.clear();
         sequences.clear();
@@ -175,7 +173,6 @@ public final class DryRun {
     ///
     /// @param isLocked whether the scan finds at most one row, which the statement then locks
     public void noteScan(boolean isLocked) {
-        hasScanned = true;
         if (!isActive || isLocked || replaced == null) {
             return;
         }
@@ -227,14 +224,12 @@ public final class DryRun {
         return (Long) take(drawn, sequence);
     }
 
-    /// Returns a new value of a generator, or in the real run the value that the dry run got. The
-    /// value may be part of a key.
-    ///
-    /// @param isClock the time must not be earlier than what the statement has read or waited for
-    public Object generate(Object generator, boolean isClock, Supplier<Object> next) {
+    /// Returns a new value of a random generator, or in the real run the value that the dry run
+    /// got. The value may be part of a key.
+    public Object generate(Object generator, Supplier<Object> next) {
         var known = locks == null ? take(generated, generator) : null;
         var value = known == null ? next.get() : known;
-        if (locks != null && !(isClock && (hasScanned || !locks.rows().isEmpty()))) {
+        if (locks != null) {
             generated.add(new Value(generator, value));
         }
         return value;

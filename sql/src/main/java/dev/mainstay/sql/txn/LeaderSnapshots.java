@@ -6,7 +6,8 @@ import dev.mainstay.sql.txn.store.Recency;
 import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.sql.txn.store.ReplicatedStore.Effects;
 import dev.mainstay.statemachine.mvcc.Keyspace;
-import org.jspecify.annotations.Nullable;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /// Saves a plain INSERT, and an UPDATE or DELETE of one row, the round trip to a majority that a
 /// strict read costs. Thread-safe.
@@ -15,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// unless another node was elected without its knowledge. So the statement assumes that its node
 /// still leads, and the assumption is checked before it can have any effect. A commit that is
 /// applied in the same term proves it. In a later term it is enough that the catalog has not
-/// changed. An error reaches the client only after a strict read.
+/// changed, and that no sequence of the statement has been set. An error reaches the client only
+/// after a strict read.
 public final class LeaderSnapshots {
 
     /// The claim that this node led in `term` at the time `nanos`, with a state at `revision`.
@@ -39,14 +41,25 @@ public final class LeaderSnapshots {
         }
         var views = transaction.snapshots();
         if (views.assumed != null && views.assumed.term != term) {
-            checkCatalog(views.assumed);
+            checkHarmless(views, views.assumed);
         }
         long nanos = System.nanoTime();
-        store.catchUp();
+        store.awaitCaughtUp();
         transaction.beginStatement(false);
         views.assumed = new Leadership(term, nanos, views.current().view().position().revision());
         views.isAssuming = true;
         return true;
+    }
+
+    /// Notes that the current statement has drawn from the sequence with this storage number.
+    ///
+    /// @param watch returns a test of whether the sequence has been set since
+    public void dependOn(Transaction transaction, int storage, Supplier<BooleanSupplier> watch) {
+        var views = transaction.snapshots();
+        // A read lease proves that no other node has led yet.
+        if (views.isAssuming && !(store.holdsReadLease() && store.term() != 0)) {
+            views.assumedSequences.computeIfAbsent(storage, _ -> watch.get());
+        }
     }
 
     /// Has a majority confirm that this node leads, which proves all assumptions made so far.
@@ -82,14 +95,15 @@ public final class LeaderSnapshots {
 
     /// Returns effects that can commit only if the assumption was true or harmless. Throws 40001 if
     /// it is known to be neither.
-    Effects guard(@Nullable Leadership assumed, Effects effects) {
+    Effects guard(TransactionSnapshots views, Effects effects) {
+        var assumed = views.assumed;
         if (assumed == null || effects.lockTerm() == assumed.term || isProven(assumed)) {
             return effects;
         }
         if (effects.lockTerm() == 0 && store.term() == assumed.term) {
             return effects.under(effects.id(), assumed.term);
         }
-        checkCatalog(assumed);
+        checkHarmless(views, assumed);
         return effects;
     }
 
@@ -98,11 +112,13 @@ public final class LeaderSnapshots {
         return known.term == assumed.term && known.nanos - assumed.nanos > 0;
     }
 
-    private void checkCatalog(Leadership assumed) {
+    private void checkHarmless(TransactionSnapshots views, Leadership assumed) {
         if (!isProven(assumed)) {
             store.open(Recency.STRICT).close();
             var epoch = store.record(Keyspace.CATALOG_EPOCH.bytes());
-            if (ReadSet.revision(epoch) > assumed.revision) {
+            if (ReadSet.revision(epoch) > assumed.revision
+                    || views.assumedSequences.values().stream()
+                            .anyMatch(BooleanSupplier::getAsBoolean)) {
                 throw stale();
             }
         }

@@ -78,7 +78,16 @@ public final class LockPrefetch {
             transaction.snapshots().begin(store.open(), transaction.currentCommand());
             transaction.tables().noteSnapshot();
         }
-        transaction.dryRun.keep(reply.drawn());
+        if (!reply.drawn().isEmpty() && !wasLeaderDeposed()) {
+            transaction.dryRun.keep(reply.drawn());
+        }
+    }
+
+    /// The leader draws before the proof, and so may have missed a `setval` of its successor.
+    private boolean wasLeaderDeposed() {
+        try (var view = store.open()) {
+            return view.position().term() > transaction.locks.prefetched().batchTerm();
+        }
     }
 
     /// If the proof needs no message, an ordinary request for a lock waits its turn sooner. A
@@ -95,9 +104,10 @@ public final class LockPrefetch {
     }
 
     /// Brings this node up to date for a statement that keeps an earlier snapshot, because the
-    /// statement uses the newest functions, privileges and partitions.
+    /// statement uses the newest functions, privileges and partitions. A read lease does not say
+    /// that this node has applied them, and a leader may have been deposed.
     public void proveCatalog() {
-        if (isUseful() && transaction.recency().isLinearizable()) {
+        if (transaction.recency().isLinearizable()) {
             store.open(transaction.recency()).close();
         }
     }

@@ -1,10 +1,10 @@
 package dev.mainstay.sql.txn;
 
-import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.error.ClusterWait;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.WaitEvent;
 import dev.mainstay.sql.txn.lock.LockRequest;
-import dev.mainstay.sql.txn.lock.LockTable;
 import dev.mainstay.sql.txn.lock.QueuedCommit;
 import dev.mainstay.sql.txn.lock.RowLockMode;
 import dev.mainstay.sql.txn.store.ReplicatedStore.Effects;
@@ -27,9 +27,6 @@ public final class Predecessors {
 
     /// The most rows that one transaction takes early. They stay on the heap until it ends.
     private static final int ROWS_MAX = 64;
-
-    /// How often a wait checks whether its statement was cancelled.
-    private static final Duration POLL = Duration.ofMillis(20);
 
     private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(1);
 
@@ -129,12 +126,10 @@ public final class Predecessors {
     }
 
     private static void awaitEnd(QueuedCommit commit) {
-        while (!commit.awaitEnd(POLL)) {
-            Interrupts.check();
-            if (Thread.currentThread().isInterrupted()) {
-                throw LockTable.cancelled();
-            }
-        }
+        // The predecessor ends with its verdict, or with this node's leadership.
+        var _ =
+                ClusterWait.withoutDeadline(WaitEvent.WAL_WRITE)
+                        .until(nanos -> commit.awaitEnd(Duration.ofNanos(nanos)));
     }
 
     /// Replaces the name of a predecessor that has ended by the revision of its row. The

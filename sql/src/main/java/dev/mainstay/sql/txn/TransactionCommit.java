@@ -96,6 +96,10 @@ final class TransactionCommit {
         if (transaction.number.isPublished()) {
             // The command could overtake a predecessor, and cannot be proposed again.
             var _ = transaction.predecessors().await();
+            if (store.term() != 0) {
+                // A leader that was frozen must learn of its successor before it names a term.
+                store.tryCatchUp(store.timeout());
+            }
         }
         var ranges = transaction.readSet().ranges;
         var snapshots = transaction.snapshots();

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.txn;
 
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.spill.TempDirectory;
 import dev.mainstay.sql.txn.lock.DatabaseKeys;
 import dev.mainstay.sql.txn.owner.LeaderLocks;
@@ -8,6 +9,7 @@ import dev.mainstay.sql.txn.owner.SessionLocks;
 import dev.mainstay.sql.txn.store.InternalCommits;
 import dev.mainstay.sql.txn.store.Recency;
 import dev.mainstay.sql.txn.store.ReplicatedStore;
+import dev.mainstay.sql.txn.store.ReservationLock;
 import dev.mainstay.sql.txn.store.SessionAsyncCommits;
 import dev.mainstay.sql.txn.store.TransactionStatus;
 import dev.mainstay.statemachine.Feature;
@@ -50,8 +52,11 @@ public final class TransactionManager {
     private final EarlyLockRelease earlyRelease;
     private final ExportedSnapshots exported = new ExportedSnapshots();
 
-    /// For each counter, the unused rest of the block reserved through the log. Guarded by itself.
+    /// For each counter, the unused rest of the block reserved through the log. Guarded by
+    /// `blocksLock`.
     private final Map<Key, Block> blocks = new HashMap<>();
+
+    private final ReservationLock blocksLock;
 
     private final MoveCleanup moves;
 
@@ -66,6 +71,7 @@ public final class TransactionManager {
         this.temp = temp;
         this.heapLimit = heapLimit;
         this.store = store;
+        blocksLock = new ReservationLock(store);
         owners =
                 new LocalLockOwners(store, row -> RowMoves.locate(store, row), temp, heapLimit / 4);
         locks = owners.locks();
@@ -139,8 +145,8 @@ public final class TransactionManager {
             LongPredicate isOver = id -> !ids.isOpen(id) && locks.isAbsentElsewhere(id, term);
             if (!locks.awaitsLateLoads()) {
                 DeadRanges.abandon(transaction, isOver);
+                RunningTransactions.abandon(transaction, isOver);
             }
-            RunningTransactions.abandon(transaction, isOver);
             boolean hasMoreMoves = moves.deleteBatch(transaction);
             internal.commit();
             attempts.forgetOld();
@@ -278,8 +284,7 @@ public final class TransactionManager {
     /// Adds the guard of [LeaderSnapshots] and the timeout to the effects.
     private ReplicatedStore.Effects guarded(
             Transaction transaction, ReplicatedStore.Effects effects, long timeoutMillis) {
-        var assumed = transaction.snapshots().assumed;
-        return leaderSnapshots.guard(assumed, effects).within(timeoutMillis);
+        return leaderSnapshots.guard(transaction.snapshots(), effects).within(timeoutMillis);
     }
 
     /// Fails with 55000 unless the cluster allows the feature.
@@ -305,7 +310,7 @@ public final class TransactionManager {
     /// numbers, and returns the first. No value is handed out twice.
     public long allocate(byte[] counter, long count) {
         var key = Key.wrap(counter);
-        synchronized (blocks) {
+        return blocksLock.call(() -> {
             var block = blocks.getOrDefault(key, new Block(0, 0, 0));
             if (block.end - block.next < count) {
                 long size = Math.max(count, Math.min(BLOCK_MAX, block.size * 2 + 1));
@@ -314,7 +319,7 @@ public final class TransactionManager {
             }
             blocks.put(key, new Block(block.next + count, block.end, block.size));
             return block.next;
-        }
+        });
     }
 
     /// Sends a sequence request to the leader; see `sequence.SequenceAllocator`. Throws
@@ -341,6 +346,7 @@ public final class TransactionManager {
             if (store.commit(effects) == ReplicatedStore.CommitResult.COMMITTED) {
                 return next;
             }
+            Interrupts.check();
         }
     }
 }

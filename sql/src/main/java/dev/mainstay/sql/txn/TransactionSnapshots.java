@@ -4,7 +4,10 @@ import dev.mainstay.sql.txn.store.SharedView;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +44,9 @@ public final class TransactionSnapshots {
 
     /// Whether the client's current statement is the one that has made this assumption.
     boolean isAssuming;
+
+    /// See [LeaderSnapshots#dependOn].
+    final Map<Integer, BooleanSupplier> assumedSequences = new HashMap<>(0);
 
     /// When the oldest view was opened, by [System#nanoTime]; 0 if there is none. Volatile: written
     /// by the session's thread and read by the watchdog.

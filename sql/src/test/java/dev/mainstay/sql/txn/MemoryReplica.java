@@ -119,6 +119,9 @@ public final class MemoryReplica implements ReplicatedStore {
     private final ReplayControl replay = new ReplayControl(this::open, () -> term() != 0);
     private UnaryOperator<byte[]> counting = question -> question;
 
+    /// Volatile: set by tests.
+    private volatile Duration timeout = Duration.ofMinutes(1);
+
     public MemoryReplica() {
         feed = new ChangeFeed(1 << 20);
         store = MvccStore.open(new MemoryByteStore(), feed, StoreSettings.DEFAULT);
@@ -267,6 +270,15 @@ public final class MemoryReplica implements ReplicatedStore {
     /// Who counts sequences for the other nodes, while this one leads.
     public void setCounting(UnaryOperator<byte[]> counting) {
         this.counting = counting;
+    }
+
+    @Override
+    public Duration timeout() {
+        return timeout;
+    }
+
+    public void setTimeout(Duration timeout) {
+        this.timeout = timeout;
     }
 
     /// One node is never enough.

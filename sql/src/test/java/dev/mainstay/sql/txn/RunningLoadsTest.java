@@ -112,4 +112,19 @@ class RunningLoadsTest {
 
         assertThat(onFirst.locks().isAbsentElsewhere(unknown, term)).isFalse();
     }
+
+    @Test
+    void aTransactionWithAnId_survivesACollection_ifItsNodeMissesTheGracePeriod() {
+        var numbered = onFirst.begin(Isolation.READ_COMMITTED, false, 0);
+        numbered.beginStatement(true);
+        var _ = numbered.shownId();
+        numbered.put(FIRST_ROW, new byte[1]);
+        first.setSilent();
+        changeLeader();
+        collectOnSecond();
+
+        onFirst.commit(numbered);
+
+        assertThat(first.record(FIRST_ROW)).isNotNull();
+    }
 }

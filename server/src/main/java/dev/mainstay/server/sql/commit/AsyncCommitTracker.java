@@ -2,8 +2,10 @@ package dev.mainstay.server.sql.commit;
 
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Outcome;
+import dev.mainstay.sql.error.ClusterWait;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.WaitEvent;
 import dev.mainstay.sql.txn.store.SessionAsyncCommits.Author;
 import dev.mainstay.sql.txn.store.TransactionStatus;
 import dev.mainstay.statemachine.command.Command;
@@ -74,19 +76,20 @@ public final class AsyncCommitTracker implements AutoCloseable {
             Author author,
             Deadline deadline,
             BooleanSupplier isSameTerm,
-            Consumer<TransactionStatus> onDecided)
-            throws InterruptedException {
+            Consumer<TransactionStatus> onDecided) {
         var outcome = new CompletableFuture<Outcome>();
-        var isAppended = new ArrayBlockingQueue<Boolean>(1);
+        var isAppended = new CompletableFuture<Boolean>();
         gateway.writeEarly(
                 command,
                 deadline,
-                () -> isAppended.offer(true),
+                () -> isAppended.complete(true),
                 known -> {
                     outcome.complete(known);
-                    isAppended.offer(false);
+                    isAppended.complete(false);
                 });
-        if (isAppended.take() && !outcome.isDone() && isSameTerm.getAsBoolean()) {
+        var wait = ClusterWait.withoutDeadline(WaitEvent.WAL_WRITE).withGrace();
+        var _ = wait.untilDone(isAppended);
+        if (isAppended.join() && !outcome.isDone() && isSameTerm.getAsBoolean()) {
             try {
                 var asyncCommit =
                         new AsyncCommit(author, System.currentTimeMillis() * 1_000, command);
@@ -97,13 +100,8 @@ public final class AsyncCommitTracker implements AutoCloseable {
                 LOG.warn("a commit waits for the majority: it could not be noted", e);
             }
         }
-        return await(outcome);
-    }
-
-    private static Outcome await(CompletableFuture<Outcome> outcome) throws InterruptedException {
-        var answer = new ArrayBlockingQueue<Outcome>(1);
-        var _ = outcome.thenAccept(answer::add);
-        return answer.take();
+        var _ = wait.untilDone(outcome);
+        return outcome.join();
     }
 
     private void decide(Pending pending, Outcome outcome) {

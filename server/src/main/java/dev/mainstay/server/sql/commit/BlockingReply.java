@@ -1,15 +1,15 @@
 package dev.mainstay.server.sql.commit;
 
 import dev.mainstay.server.gateway.WakeUp;
-import dev.mainstay.support.SessionPolls;
+import dev.mainstay.sql.error.ClusterWait;
+import dev.mainstay.sql.error.WaitEvent;
+import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /// A single result that any thread delivers to the one thread that waits for it. A blocking queue
 /// would cost two locks, and every statement waits at least once.
 final class BlockingReply<T> implements WakeUp<T> {
-
-    private static final long CHECK_NANOS = 25_000_000;
 
     /// Volatile: written by the thread that begins to wait. A session may have sent its command
     /// from another thread, during an earlier statement.
@@ -25,17 +25,28 @@ final class BlockingReply<T> implements WakeUp<T> {
         }
     }
 
-    T take() throws InterruptedException {
+    /// Returns the result, or null at the deadline of the wait.
+    ///
+    /// @param check runs between the pauses, and may throw
+    @Nullable T poll(ClusterWait wait, Runnable check) {
         waiter = Thread.currentThread();
-        var given = value;
-        while (given == null) {
-            if (Thread.interrupted()) {
-                throw new InterruptedException();
-            }
-            LockSupport.park(this);
-            given = value;
-        }
-        return given;
+        var _ =
+                wait.until(
+                        ClusterWait.CHECK_INTERVAL,
+                        () -> {
+                            if (value == null) {
+                                check.run();
+                            }
+                            return value != null;
+                        });
+        return value;
+    }
+
+    /// Returns the outcome of a write, which the gateway delivers by the write's deadline. If this
+    /// method throws, the write may still be applied.
+    T takeOutcome() {
+        var wait = ClusterWait.withoutDeadline(WaitEvent.WAL_WRITE).withGrace();
+        return Objects.requireNonNull(poll(wait, () -> {}));
     }
 
     void awaitUninterruptibly() {
@@ -48,21 +59,5 @@ final class BlockingReply<T> implements WakeUp<T> {
         if (isInterrupted) {
             waiter.interrupt();
         }
-    }
-
-    /// Like [#take()], but runs `check`, which may throw, every 25 ms while it waits, or less often
-    /// if many threads wait.
-    T take(Runnable check) throws InterruptedException {
-        waiter = Thread.currentThread();
-        var given = value;
-        while (given == null) {
-            if (Thread.interrupted()) {
-                throw new InterruptedException();
-            }
-            check.run();
-            SessionPolls.park(CHECK_NANOS);
-            given = value;
-        }
-        return given;
     }
 }

@@ -5,10 +5,11 @@ import dev.mainstay.consensus.MemberId;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.sql.remote.LeaderLink;
 import dev.mainstay.server.sql.remote.MemberProgress;
+import dev.mainstay.sql.error.ClusterWait;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.WaitEvent;
 import dev.mainstay.sql.txn.lock.LockOwner;
-import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -27,6 +28,7 @@ final class BulkPacing {
 
     private static final double PRESSURE_MAX = 1.5;
     private static final Duration LAG_MAX = Duration.ofSeconds(5);
+    private static final Duration LAG_POLL = Duration.ofNanos(500_000);
     private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long REPORT_MILLIS = 1_500;
 
@@ -59,20 +61,13 @@ final class BulkPacing {
     void await(long bytes) {
         long index = earlierIndex;
         earlierIndex = gateway.store().position().index();
-        var _ =
-                Deadline.in(LAG_MAX)
-                        .awaitRoundTrip(() -> {
-                            if (hasMajorityApplied(index)) {
-                                return true;
-                            }
-                            Interrupts.check();
-                            return false;
-                        });
+        var lag = ClusterWait.of(WaitEvent.BULK_PACING, LAG_MAX);
+        var _ = lag.until(LAG_POLL, () -> hasMajorityApplied(index));
         long began = System.nanoTime();
         // The pause ends early if the pressure falls meanwhile.
+        var wait = ClusterWait.withoutDeadline(WaitEvent.BULK_PACING);
         for (long left = pauseNanos(pressure(), bytes); left > 0; ) {
-            Interrupts.check();
-            LockSupport.parkNanos(Math.min(left, STEP_NANOS));
+            var _ = wait.pause(Duration.ofNanos(Math.min(left, STEP_NANOS)));
             gateway.membership().voters().forEach(voter -> ask(voter, index));
             left = pauseNanos(pressure(), bytes) - (System.nanoTime() - began);
         }

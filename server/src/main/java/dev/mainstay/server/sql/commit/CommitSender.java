@@ -7,6 +7,9 @@ import static dev.mainstay.server.sql.commit.CommitVerdicts.unknown;
 import dev.mainstay.server.gateway.FormatGate;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Outcome;
+import dev.mainstay.sql.error.ClusterWait;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.WaitEvent;
 import dev.mainstay.sql.txn.store.CommitCommands;
 import dev.mainstay.sql.txn.store.InternalCommits;
 import dev.mainstay.sql.txn.store.ReplicatedStore.CommitResult;
@@ -17,7 +20,6 @@ import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.support.Deadline;
-import dev.mainstay.support.SessionPolls;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -50,13 +52,13 @@ final class CommitSender {
     /// Returns a new transaction id. After a start, waits until the log has assigned this node's
     /// incarnation number, with which its ids begin.
     long newId() {
-        var deadline = waits.deadline();
+        var wait = ClusterWait.of(WaitEvent.NODE_START, waits.timeout);
         for (var id = gateway.newId(); ; id = gateway.newId()) {
             if (id.isNodeGenerated()) {
                 return id.low();
             }
             CommitVerdicts.requireWritable(gateway);
-            if (!SessionPolls.park(deadline, GatewayWaits.POLL)) {
+            if (!wait.pause(GatewayWaits.POLL)) {
                 throw unavailable("this node has just started");
             }
         }
@@ -65,7 +67,7 @@ final class CommitSender {
     @Nullable TransactionStatus annul(TxnId id) {
         var answer = new BlockingReply<Outcome>();
         gateway.write(new Command.VoidTxn(id, gateway.since()), waits.deadline(), answer);
-        return switch (GatewayWaits.take(answer::take)) {
+        return switch (answer.takeOutcome()) {
             case Outcome.Applied(_, _, var result) -> TransactionStatus.of(result.verdict());
             case Outcome.NotApplied(var lost) -> throw unavailable("nobody decides now: " + lost);
         };
@@ -83,6 +85,9 @@ final class CommitSender {
     }
 
     CommitResult commit(Effects effects) {
+        if (effects.timeoutMillis() != 0) {
+            return InternalCommits.run(() -> commitForClient(effects, () -> {}));
+        }
         var command = new RetriedCommand(gateway, stage(effects), waits.timeout);
         return InternalCommits.run(() -> answer(effects.id(), command.await()));
     }
@@ -96,19 +101,19 @@ final class CommitSender {
         if (!(commands.getFirst() instanceof Command.Commit command)) {
             throw new IllegalArgumentException("too large to be promised");
         }
+        Outcome outcome;
         try {
-            var outcome =
+            outcome =
                     asyncCommits.write(
                             command,
                             author,
                             waits.deadline(),
                             () -> gateway.leadingTerm() == command.lockTerm(),
                             over);
-            return outcome == null ? null : answer(id, outcome);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        } catch (SqlException _) {
             throw unknown(id);
         }
+        return outcome == null ? null : answer(id, outcome);
     }
 
     /// Sends the parts of the effects, if they are large, and returns the command that commits
@@ -127,19 +132,19 @@ final class CommitSender {
         return commands.getLast();
     }
 
-    /// Waits for the commit's outcome. A session that is interrupted now gets "outcome unknown".
+    /// Waits for the commit's outcome. A session that is cancelled or terminated now gets "outcome
+    /// unknown", because any other error would claim a rollback.
     private static Outcome awaitOutcome(BlockingReply<Outcome> decided, TxnId id) {
         try {
-            return decided.take();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+            return decided.takeOutcome();
+        } catch (SqlException _) {
             throw unknown(id);
         }
     }
 
     void awaitFormat() {
-        if (!waits.deadline()
-                .awaitUninterruptibly(GatewayWaits.POLL, () -> formats.allows(Feature.SQL))) {
+        if (!ClusterWait.of(WaitEvent.NODE_START, waits.timeout)
+                .until(GatewayWaits.POLL, () -> formats.allows(Feature.SQL))) {
             throw unavailable("a member of the cluster runs an older version, without SQL");
         }
     }

@@ -97,8 +97,8 @@ public final class GatewayStore implements ReplicatedStore {
     }
 
     @Override
-    public void tryCatchUp() {
-        views.tryCatchUp();
+    public void tryCatchUp(Duration timeout) {
+        views.tryCatchUp(timeout);
     }
 
     /// Sets the source of [#hasLeader], which every statement may call.
@@ -251,6 +251,16 @@ public final class GatewayStore implements ReplicatedStore {
     /// Returns this member's progress, for other nodes whose commits wait for it.
     public MemberProgress progress(long flushed, long applied) {
         return standbyWait.report(flushed, applied, views.replay);
+    }
+
+    @Override
+    public Duration timeout() {
+        return waits.timeout;
+    }
+
+    @Override
+    public void awaitCaughtUp() {
+        waits.awaitCaughtUp();
     }
 
     @Override

@@ -1,19 +1,20 @@
 package dev.mainstay.server.sql.commit;
 
-import static dev.mainstay.server.sql.commit.CommitVerdicts.answer;
 import static dev.mainstay.server.sql.commit.CommitVerdicts.unavailable;
 
 import dev.mainstay.consensus.Member;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Readiness;
+import dev.mainstay.sql.error.BlockingCalls;
+import dev.mainstay.sql.error.ClusterWait;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.error.StatementErrors;
+import dev.mainstay.sql.error.WaitEvent;
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.support.Deadline;
 import dev.mainstay.support.LsnText;
-import dev.mainstay.support.SessionPolls;
 import java.time.Duration;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /// Blocks a session until this node has started, knows a leader, or has applied enough of the log.
@@ -24,6 +25,9 @@ final class GatewayWaits {
     private static final Duration APPLY_POLL = Duration.ofMillis(1);
     private static final Duration VOTER_TIMEOUT = Duration.ofMillis(800);
     private static final Duration VOTER_POLL_PAUSE = Duration.ofMillis(500);
+
+    /// The gateway usually answers at the deadline itself, and then knows the better reason.
+    private static final Duration ANSWER_MARGIN = Duration.ofSeconds(1);
 
     /// How long a statement waits for a leader or a majority.
     final Duration timeout;
@@ -46,8 +50,8 @@ final class GatewayWaits {
         if (Long.compareUnsigned(lsn(), lsn) >= 0) {
             return;
         }
-        if (!SessionPolls.await(
-                deadline(), APPLY_POLL, () -> Long.compareUnsigned(lsn(), lsn) >= 0)) {
+        if (!ClusterWait.of(WaitEvent.LOG_APPLY, timeout)
+                .until(APPLY_POLL, () -> Long.compareUnsigned(lsn(), lsn) >= 0)) {
             throw new SqlException(
                             SqlState.QUERY_CANCELED,
                             "timed out while waiting for target LSN " + LsnText.of(lsn))
@@ -68,15 +72,30 @@ final class GatewayWaits {
                 throw unavailable("this node lags behind its leader");
             }
             long next = at.index() + 1;
-            awaitReady(ready -> gateway.whenAtIndex(next, deadline, ready));
+            awaitReady(
+                    WaitEvent.LOG_APPLY,
+                    deadline,
+                    (end, ready) -> gateway.whenAtIndex(next, end, ready));
         }
     }
 
     void awaitIndex(long index) {
-        awaitReady(ready -> gateway.whenAtIndex(index, deadline(), ready));
+        awaitReady(
+                WaitEvent.LOG_APPLY,
+                deadline(),
+                (end, ready) -> gateway.whenAtIndex(index, end, ready));
     }
 
     /// Waits for everything that this node knows to be committed.
+    void awaitCaughtUp() {
+        var applied = new BlockingReply<Readiness>();
+        gateway.whenCaughtUp(applied);
+        if (applied.poll(ClusterWait.of(WaitEvent.LOG_APPLY, timeout), () -> {}) == null) {
+            throw unavailable("this node lags behind its log");
+        }
+    }
+
+    /// Like [#awaitCaughtUp], but never gives up.
     void catchUp() {
         var applied = new BlockingReply<Readiness>();
         gateway.whenCaughtUp(applied);
@@ -93,11 +112,20 @@ final class GatewayWaits {
     }
 
     /// Asks the gateway whether a read may run, and waits for the answer.
-    void awaitReady(Consumer<Consumer<Readiness>> question) {
+    void awaitReadBarrier(Deadline deadline, BiConsumer<Deadline, Consumer<Readiness>> question) {
+        awaitReady(WaitEvent.READ_BARRIER, deadline, question);
+    }
+
+    private void awaitReady(
+            WaitEvent event,
+            Deadline deadline,
+            BiConsumer<Deadline, Consumer<Readiness>> question) {
         checkNotCutOff();
         var ready = new BlockingReply<Readiness>();
-        question.accept(ready);
-        switch (take(() -> ready.take(this::checkNotCutOff))) {
+        question.accept(deadline, ready);
+        var wait = ClusterWait.of(event, deadline.remaining().plus(ANSWER_MARGIN));
+        switch (ready.poll(wait, this::checkNotCutOff)) {
+            case null -> throw unavailable("the leader does not answer this node");
             case Readiness.Ready _ -> {}
             case Readiness.NoLeader(var reason) -> throw unavailable(reason);
             case Readiness.TooSlow _ -> throw unavailable("this node lags behind its leader");
@@ -114,7 +142,9 @@ final class GatewayWaits {
             if (nextPoll.hasPassed()) {
                 var voters = gateway.membership().voters();
                 long silent =
-                        take(() -> gateway.members().collectReports(voters, VOTER_TIMEOUT)).stream()
+                        BlockingCalls.ask(() ->
+                                        gateway.members().collectReports(voters, VOTER_TIMEOUT))
+                                .stream()
                                 .filter(report -> report.role().equals("down"))
                                 .count();
                 lackedMajority = silent > 0 && 2 * silent >= voters.size();
@@ -138,7 +168,7 @@ final class GatewayWaits {
     }
 
     void awaitStart(Deadline deadline) {
-        if (!SessionPolls.await(deadline, POLL, this::canServe)) {
+        if (!ClusterWait.of(WaitEvent.NODE_START, deadline).until(POLL, this::canServe)) {
             throw new SqlException(
                             SqlState.CANNOT_CONNECT_NOW, "the database system is starting up")
                     .withDetail("This node has not caught up with the others yet.");
@@ -147,7 +177,7 @@ final class GatewayWaits {
 
     /// Waits until a leader is known. Throws [LockOwner.LostException] if it is this node.
     Member awaitLeader() {
-        var deadline = deadline();
+        var wait = ClusterWait.of(WaitEvent.LEADER_SEARCH, timeout);
         while (true) {
             if (gateway.leadingTerm() != 0) {
                 throw new LockOwner.LostException();
@@ -162,7 +192,7 @@ final class GatewayWaits {
                 }
             }
             checkNotCutOff();
-            if (!SessionPolls.park(deadline, POLL)) {
+            if (!wait.pause(POLL)) {
                 throw unavailable("no leader is known");
             }
         }
@@ -170,18 +200,5 @@ final class GatewayWaits {
 
     Deadline deadline() {
         return Deadline.in(timeout);
-    }
-
-    interface Answers<T> {
-        T take() throws InterruptedException;
-    }
-
-    static <T> T take(Answers<T> answer) {
-        try {
-            return answer.take();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw StatementErrors.terminated();
-        }
     }
 }

@@ -1,9 +1,10 @@
 package dev.mainstay.server.sql.commit;
 
 import dev.mainstay.server.gateway.Gateway;
+import dev.mainstay.sql.error.ClusterWait;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.StatementErrors;
+import dev.mainstay.sql.error.WaitEvent;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.Command.DiscardIntents;
 import dev.mainstay.statemachine.command.Command.FoldIntents;
@@ -45,7 +46,6 @@ final class IntentCommands {
     private static final int UNFOLDED_MAX = 4;
 
     private static final long YIELD_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
-    private static final long TURN_POLL_MILLIS = 100;
 
     /// Uncommitted intents that have not grown for this long belong to a node that has failed.
     private static final long ABANDONED_NANOS = TimeUnit.MINUTES.toNanos(2);
@@ -163,13 +163,9 @@ final class IntentCommands {
     }
 
     private void awaitTurn() {
-        try {
-            do {
-                Interrupts.check();
-            } while (!turn.tryAcquire(TURN_POLL_MILLIS, TimeUnit.MILLISECONDS));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw StatementErrors.terminated();
-        }
+        Interrupts.check();
+        var _ =
+                ClusterWait.withoutDeadline(WaitEvent.BULK_PACING)
+                        .until(nanos -> turn.tryAcquire(nanos, TimeUnit.NANOSECONDS));
     }
 }

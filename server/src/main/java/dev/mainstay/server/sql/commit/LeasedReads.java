@@ -40,7 +40,7 @@ final class LeasedReads {
     void await() {
         long index = gateway.holdsReadLease() ? -1 : askOnLink();
         if (index < 0) {
-            waits.awaitReady(ready -> gateway.whenLeased(waits.deadline(), ready));
+            waits.awaitReadBarrier(waits.deadline(), gateway::whenLeased);
         } else {
             waits.awaitIndex(index);
         }

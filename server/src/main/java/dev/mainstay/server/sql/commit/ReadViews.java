@@ -21,8 +21,6 @@ import org.jspecify.annotations.Nullable;
 /// its replay is paused, or the leader's state if this node's is too stale. Thread-safe.
 final class ReadViews {
 
-    private static final Duration CATCH_UP_TIMEOUT = Duration.ofMillis(500);
-
     private static final long IMPORT_MILLIS = 3_000;
 
     final ReplayControl replay = new ReplayControl(this::open, this::mustResumeReplay);
@@ -52,7 +50,7 @@ final class ReadViews {
         }
         waits.awaitPosition(recency.lsn());
         switch (recency.mode()) {
-            case STRICT -> waits.awaitReady(ready -> gateway.whenStrict(waits.deadline(), ready));
+            case STRICT -> waits.awaitReadBarrier(waits.deadline(), gateway::whenStrict);
             case LEASED -> leased.await();
             case BOUNDED -> {
                 var elsewhere = openOnLeaderIfStale(recency);
@@ -93,22 +91,25 @@ final class ReadViews {
         return null;
     }
 
-    void tryCatchUp() {
+    void tryCatchUp(Duration timeout) {
         if (gateway.status().leader() == null) {
             waits.pollVoters();
             return;
         }
         try {
-            waits.awaitReady(ready -> gateway.whenLeased(Deadline.in(CATCH_UP_TIMEOUT), ready));
-        } catch (SqlException _) {
-            // The caller uses this node's current state.
+            waits.awaitReadBarrier(Deadline.in(timeout), gateway::whenLeased);
+        } catch (SqlException e) {
+            if (e.isInterrupt()) {
+                throw e;
+            }
         }
     }
 
     private void awaitFresh(Recency recency) {
         if (!isFresh(recency)) {
-            waits.awaitReady(
-                    ready -> gateway.whenFresh(recency.staleMillis(), waits.deadline(), ready));
+            waits.awaitReadBarrier(
+                    waits.deadline(),
+                    (end, ready) -> gateway.whenFresh(recency.staleMillis(), end, ready));
         }
     }
 

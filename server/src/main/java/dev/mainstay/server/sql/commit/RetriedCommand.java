@@ -3,28 +3,27 @@ package dev.mainstay.server.sql.commit;
 import dev.mainstay.consensus.ProposalFailure;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Outcome;
+import dev.mainstay.server.gateway.Readiness;
 import dev.mainstay.server.gateway.WakeUp;
+import dev.mainstay.sql.error.ClusterWait;
 import dev.mainstay.sql.error.Interrupts;
-import dev.mainstay.sql.error.StatementErrors;
+import dev.mainstay.sql.error.WaitEvent;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.support.Deadline;
-import dev.mainstay.support.SessionPolls;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /// A command of the engine's own, which outlasts a slow cluster: after a timeout it is proposed
-/// again under the same id, as long as a leader is known. The state machine executes the id once.
+/// again under the same id, as long as a leader answers. The state machine executes the id once.
 /// Belongs to the thread that created it.
 final class RetriedCommand {
     private static final Duration TOTAL_MAX = Duration.ofMinutes(5);
-    private static final long FULL_QUEUE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(20);
 
     private final Gateway gateway;
     private final Command command;
     private final Duration timeout;
-    private final Deadline firstDeadline;
-    private final Deadline lastDeadline = Deadline.in(TOTAL_MAX);
+    private final ClusterWait retries = ClusterWait.of(WaitEvent.WAL_WRITE, TOTAL_MAX);
     private BlockingReply<Outcome> reply = new BlockingReply<>();
 
     /// Proposes the command, without waiting.
@@ -37,14 +36,13 @@ final class RetriedCommand {
         this.gateway = gateway;
         this.command = command;
         this.timeout = timeout;
-        firstDeadline = Deadline.in(timeout);
         var first = reply;
         WakeUp<Outcome> done =
                 outcome -> {
                     observer.accept(outcome);
                     first.accept(outcome);
                 };
-        gateway.write(command, firstDeadline, done);
+        gateway.write(command, Deadline.in(timeout), done);
     }
 
     /// Waits for the last outcome. A refusal after an attempt in doubt is reported as unknown.
@@ -52,17 +50,16 @@ final class RetriedCommand {
     Outcome await() {
         boolean isInDoubt = false;
         while (true) {
-            var outcome = take();
+            var outcome = reply.takeOutcome();
             if (!(outcome instanceof Outcome.NotApplied(var why))) {
                 return outcome;
             }
             isInDoubt |= why instanceof ProposalFailure.Unknown;
-            if (!isWorthRetrying(reason(why))) {
+            if (!isWorthRetrying(reason(why)) || !retries.pause(RETRY_PAUSE)) {
                 return isInDoubt
                         ? new Outcome.NotApplied(new ProposalFailure.Unknown(reason(why)))
                         : outcome;
             }
-            SessionPolls.park(FULL_QUEUE_NANOS);
             reply = new BlockingReply<>();
             gateway.write(command, Deadline.in(timeout), reply);
         }
@@ -79,26 +76,19 @@ final class RetriedCommand {
         return switch (reason) {
             case DISK_FULL, SHUTTING_DOWN, TOO_LARGE, READ_ONLY -> false;
             case NOT_LEADER, NO_QUORUM, QUEUE_FULL, TIMED_OUT ->
-                    gateway.status().leader() != null
-                            && !gateway.isCutOff()
-                            && !lastDeadline.hasPassed();
+                    gateway.status().leader() != null && !gateway.isCutOff() && isLeaderAnswering();
         };
     }
 
-    private Outcome take() {
-        try {
-            return reply.take(this::checkInterrupts);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw StatementErrors.terminated();
+    /// Tells a slow leader from one that sends heartbeats, but whose gRPC port is out of reach.
+    private boolean isLeaderAnswering() {
+        if (gateway.status().isLeader()) {
+            return true;
         }
-    }
-
-    /// Lets the client end the wait, but only after the first timeout, so that a command's outcome
-    /// is known whenever the cluster works normally.
-    private void checkInterrupts() {
-        if (firstDeadline.hasPassed()) {
-            Interrupts.check();
-        }
+        var ready = new BlockingReply<Readiness>();
+        gateway.whenStrict(Deadline.in(timeout), ready);
+        var wait = ClusterWait.of(WaitEvent.LEADER_REPLY, timeout.multipliedBy(2));
+        var answer = ready.poll(wait, () -> {});
+        return answer != null && !(answer instanceof Readiness.NoLeader);
     }
 }

@@ -75,6 +75,13 @@ const WAITS = {
   virtualxid: 'Another transaction, usually for a locked row',
   WALWrite: 'Its commit, until a majority has it on disk',
   SyncRep: 'A synchronous standby',
+  LeaderSearch: 'A leader that can be reached',
+  LeaderReply: 'An answer of the leader',
+  MemberReply: 'An answer of another member',
+  ReadBarrier: 'The proof that its node is up to date',
+  LogApply: 'Its node to apply the log',
+  BulkPacing: 'The members to keep up with a load',
+  ExecuteGather: 'The workers of a parallel scan',
   PgSleep: 'pg_sleep',
 };
 
@@ -82,7 +89,7 @@ function waits(rows) {
   const total = rows.reduce((sum, { seconds }) => sum + seconds, 0);
   return [
     table(rows, {
-      'Waits for': ({ event }) => (event == null ? 'Its own work: processors, disks and other nodes' : WAITS[event] ?? event),
+      'Waits for': ({ event }) => (event == null ? 'Its own work: processors and disks' : WAITS[event] ?? event),
       'Wait event': ({ type, event }) => event && code(`${type}: ${event}`),
       Time: (row) => duration(row.seconds),
       Share: ({ seconds }) => [el('progress', { value: seconds / total, 'aria-hidden': true }), ` ${Math.round(100 * seconds / total)} %`],

@@ -16,7 +16,7 @@ class BlockingReplyTest {
             if (i % 2 == 0) {
                 giver.join();
             }
-            assertThat(reply.take()).isEqualTo(number);
+            assertThat(reply.takeOutcome()).isEqualTo(number);
         }
     }
 
@@ -25,6 +25,7 @@ class BlockingReplyTest {
         var reply = new BlockingReply<Integer>();
         Thread.currentThread().interrupt();
 
-        assertThatThrownBy(reply::take).isInstanceOf(InterruptedException.class);
+        assertThatThrownBy(reply::takeOutcome).hasMessageContaining("terminating connection");
+        assertThat(Thread.interrupted()).isTrue();
     }
 }

@@ -138,4 +138,15 @@ class BulkCommandsTest {
         assertThat(bulk.isYielding()).isTrue();
         assertThat(verdicts).hasSize(6);
     }
+
+    @Test
+    void aCommand_isNotProposedAgain_ifTheLeaderSendsHeartbeatsButAnswersNoRequest() {
+        gateway.become(Role.FOLLOWER, false, new MemberId("n2", 2), 9);
+        gateway.cutOff();
+        failures.add(new ProposalFailure.Unknown(Reason.TIMED_OUT));
+
+        send(7);
+
+        assertThatThrownBy(bulk::finish).hasMessageContaining("no leader");
+    }
 }

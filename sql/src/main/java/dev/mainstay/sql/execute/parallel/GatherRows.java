@@ -1,6 +1,8 @@
 package dev.mainstay.sql.execute.parallel;
 
+import dev.mainstay.sql.error.ClusterWait;
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.WaitEvent;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.execute.StatementMemory;
@@ -238,7 +240,12 @@ public final class GatherRows implements Rows {
             if (claimed >= 0) {
                 queue.finish(claimed, runs.get(claimed).run(), false);
             } else {
-                queue.awaitHead();
+                var _ =
+                        ClusterWait.withoutDeadline(WaitEvent.EXECUTE_GATHER)
+                                .until(_ -> {
+                                    queue.awaitHead();
+                                    return true;
+                                });
             }
             execution.env().checkCancelled();
         }

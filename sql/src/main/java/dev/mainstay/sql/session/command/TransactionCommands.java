@@ -87,6 +87,8 @@ final class TransactionCommands {
         var modes = context.modes.current();
         if (isCommit) {
             context.commit();
+            // From here on, error 57014 would claim a rollback.
+            context.cancellation.end();
         } else {
             context.rollback();
         }

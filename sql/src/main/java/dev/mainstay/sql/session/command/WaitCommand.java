@@ -2,10 +2,12 @@ package dev.mainstay.sql.session.command;
 
 import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.SessionStmt.WaitStmt;
+import dev.mainstay.sql.error.ClusterWait;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.error.StatementErrors;
+import dev.mainstay.sql.error.WaitEvent;
 import dev.mainstay.sql.session.RunningStatement;
 import dev.mainstay.sql.session.SessionContext;
 import dev.mainstay.sql.session.UtilityColumns;
@@ -14,7 +16,6 @@ import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
 import dev.mainstay.support.Deadline;
-import dev.mainstay.support.SessionPolls;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// local reads are paused or delayed.
 final class WaitCommand {
 
-    private static final long POLL_NANOS = 500_000;
+    private static final Duration POLL = Duration.ofNanos(500_000);
     private static final String PRIMARY = "primary_flush";
 
     private final SessionContext context;
@@ -127,8 +128,7 @@ final class WaitCommand {
             if (options.timeoutMillis > 0 && deadline.hasPassed()) {
                 return timedOut(target, now, options);
             }
-            context.cancellation.check();
-            SessionPolls.park(POLL_NANOS);
+            var _ = ClusterWait.withoutDeadline(WaitEvent.LOG_APPLY).pause(POLL);
         }
     }
 

@@ -27,6 +27,8 @@ public final class PrefetchedLocks {
 
     private @Nullable LockOwner granter;
 
+    private long batchTerm;
+
     PrefetchedLocks(HeldLocks held) {
         this.held = held;
     }
@@ -39,6 +41,7 @@ public final class PrefetchedLocks {
             release();
         }
         var reply = owner.takeBatch(batch);
+        batchTerm = owner.tenure().term();
         for (int i = 0; i < reply.taken().size(); i++) {
             boolean isTaken = reply.taken().get(i);
             if (isTaken || batch.skipUntil() > 0) {
@@ -46,6 +49,11 @@ public final class PrefetchedLocks {
             }
         }
         return reply;
+    }
+
+    /// Returns the term of the leader that has served the last batch.
+    public long batchTerm() {
+        return batchTerm;
     }
 
     /// Takes a table lock for a dry run. Returns false if the lock is not free.

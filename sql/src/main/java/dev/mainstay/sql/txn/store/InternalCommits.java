@@ -1,5 +1,6 @@
 package dev.mainstay.sql.txn.store;
 
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.error.StatementErrors;
@@ -28,8 +29,15 @@ public final class InternalCommits {
             if (e.state() != SqlState.TRANSACTION_RESOLUTION_UNKNOWN) {
                 throw e;
             }
-            throw StatementErrors.noLeader().withDetail(UNKNOWN);
+            // If the client has ended the wait, it gets the error that it expects.
+            Interrupts.check();
+            throw unknown();
         }
+    }
+
+    /// Returns the error for an internal commit with an unknown outcome.
+    public static SqlException unknown() {
+        return StatementErrors.noLeader().withDetail(UNKNOWN);
     }
 
     /// Turns the failure of an internal commit into 08007 for the client of a transaction. Returns

@@ -14,6 +14,7 @@ import dev.mainstay.statemachine.feed.Feed;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.tuning.Thresholds;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -24,12 +25,15 @@ import org.jspecify.annotations.Nullable;
 /// read can be proven fresh or no write proposed now, and 08007 if a commit's outcome is unknown.
 public interface ReplicatedStore {
 
+    /// Returns how long a statement waits for a leader or a majority.
+    Duration timeout();
+
     /// Opens a view that is as fresh as `recency` demands, waiting if necessary.
     ReadView open(Recency recency);
 
-    /// Waits until this node has all acknowledged commits, like a strict read, but gives up after a
-    /// moment, and at once if no leader is known.
-    default void tryCatchUp() {
+    /// Waits until this node has all acknowledged commits, like a strict read, but gives up after
+    /// the timeout, and at once if no leader is known.
+    default void tryCatchUp(Duration timeout) {
         open(Recency.STRICT).close();
     }
 
@@ -166,8 +170,13 @@ public interface ReplicatedStore {
     default void recordStandbyWait(long nanos) {}
 
     /// Waits until this node has applied everything that it knew to be committed at the time of the
-    /// call.
+    /// call. Never gives up, so a session calls [#awaitCaughtUp] instead.
     void catchUp();
+
+    /// Like [#catchUp], but can be cancelled, and fails with 57P03 after the [#timeout].
+    default void awaitCaughtUp() {
+        catchUp();
+    }
 
     /// Ensures that a transaction can never commit unless it already has, and returns its final
     /// status. Returns null if the log has forgotten it. Fails with 57P03 if the log cannot be

@@ -1,13 +1,12 @@
 package dev.mainstay.sql.txn.store;
 
+import dev.mainstay.sql.error.ClusterWait;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.StatementErrors;
-import dev.mainstay.sql.txn.lock.LockTable;
-import dev.mainstay.support.Deadline;
+import dev.mainstay.sql.error.WaitEvent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -16,7 +15,6 @@ import java.util.concurrent.locks.ReentrantLock;
 /// begins and awaits them; any thread reports an outcome.
 public final class SessionAsyncCommits {
 
-    private static final long POLL_MILLIS = 20;
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private final ReentrantLock monitor = new ReentrantLock();
@@ -87,28 +85,22 @@ public final class SessionAsyncCommits {
 
     /// Waits until every commit is applied on this node or lost. Fails with 57P03 after ten
     /// seconds.
-    ///
-    /// @param check throws to end the wait
-    public void await(Runnable check) {
-        if (open.get() == 0) {
-            return;
+    public void await() {
+        if (isInFlight() && !ClusterWait.of(WaitEvent.WAL_WRITE, PATIENCE).until(this::awaitNews)) {
+            throw StatementErrors.noLeader()
+                    .withDetail(
+                            "This session has committed with synchronous_commit = off,"
+                                    + " and nobody can tell what became of that.");
         }
-        var end = Deadline.in(PATIENCE);
+    }
+
+    private boolean awaitNews(long nanos) throws InterruptedException {
         monitor.lock();
         try {
-            while (open.get() > 0) {
-                check.run();
-                if (end.hasPassed()) {
-                    throw StatementErrors.noLeader()
-                            .withDetail(
-                                    "This session has committed with synchronous_commit = off,"
-                                            + " and nobody can tell what became of that.");
-                }
-                var _ = news.await(POLL_MILLIS, TimeUnit.MILLISECONDS);
+            for (long left = nanos; isInFlight() && left > 0; ) {
+                left = news.awaitNanos(left);
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw LockTable.cancelled();
+            return !isInFlight();
         } finally {
             monitor.unlock();
         }
