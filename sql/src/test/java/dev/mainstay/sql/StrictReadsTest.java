@@ -105,16 +105,6 @@ class StrictReadsTest {
                         "t"),
                 new Case("alter type mood add value 'ok'", "select enum_last(null::mood)", "ok"),
                 new Case("alter sequence s restart 50", "select nextval('s')", "50"),
-                new Case(
-                        "select nextval('s')",
-                        "select setval('s', 1000)",
-                        "insert into plain values (nextval('s')) returning a > 1000",
-                        "t"),
-                new Case(
-                        "set role app; begin isolation level repeatable read; select 1",
-                        "revoke select on plain from app",
-                        "select from plain",
-                        "! 42501"),
                 new Case("create role fresh", "set role fresh", "SET"),
                 new Case(
                         "create type fresh as enum ()",
@@ -186,6 +176,20 @@ class StrictReadsTest {
                         "! 42501"));
     }
 
+    static List<Case> changesOutsideTheSnapshot() {
+        return List.of(
+                new Case(
+                        "select nextval('s')",
+                        "select setval('s', 1000)",
+                        "insert into plain values (nextval('s')) returning a > 1000",
+                        "t"),
+                new Case(
+                        "set role app; begin isolation level repeatable read; select 1",
+                        "revoke select on plain from app",
+                        "select from plain",
+                        "! 42501"));
+    }
+
     private static MemoryServer server(MemoryReplica replica, TransactionManager transactions) {
         var server = new MemoryServer(transactions);
         replica.setCounting(server.engine()::serveSequenceRequest);
@@ -214,7 +218,7 @@ class StrictReadsTest {
     }
 
     @ParameterizedTest
-    @MethodSource({"cases", "changesByKey"})
+    @MethodSource({"cases", "changesByKey", "changesOutsideTheSnapshot"})
     void throughAFollower(Case test) {
         here.setStandby(true);
         there.setStandby(false);
@@ -226,7 +230,7 @@ class StrictReadsTest {
     }
 
     @ParameterizedTest
-    @MethodSource({"cases", "changesByKey"})
+    @MethodSource({"cases", "changesByKey", "changesOutsideTheSnapshot"})
     void onALeaderThatWasDeposedWithoutItsKnowledge(Case test) {
         assertThat(ask(test.before)).doesNotContain("! ");
         here.lag(true);
@@ -502,6 +506,20 @@ class StrictReadsTest {
         changeThere("grant insert on t to app");
 
         assertThat(ask("insert into t values (1)")).startsWith("! 40001 ");
+    }
+
+    @Test
+    void aPlainInsertUnderAFixedSnapshot_leavesItsProofToTheCommit() {
+        ask("set role app");
+        ask("begin isolation level repeatable read; select from plain");
+        long before = here.proofs();
+        here.lag(true);
+        there.setStandby(false);
+        changeThere("revoke insert on plain from app");
+
+        assertThat(ask("insert into plain values (1)")).startsWith("INSERT");
+        assertThat(here.proofs()).isEqualTo(before);
+        assertThat(ask("commit")).startsWith("! 40001 ");
     }
 
     @Test

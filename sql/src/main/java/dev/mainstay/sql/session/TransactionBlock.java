@@ -136,6 +136,14 @@ public final class TransactionBlock {
         boolean hasLeader = recency.isLinearizable() || !transactions.store().isStandby();
         boolean locksReads = !modes.isLocal() && !context.role.isStandby() && hasLeader;
         current.tables().setLocksReads(locksReads);
+        if (!modes.hasSnapshot()) {
+            current.tables().deferSnapshot();
+        }
+        if (recency.isLinearizable()
+                && canDefer(proof)
+                && transactions.leaderSnapshots().beginStatement(current)) {
+            return current;
+        }
         // A session that has become a standby needs the leader only if a new standby would.
         if (modes.isSnapshotFixed()
                 && proof != ReadProof.NONE
@@ -143,16 +151,20 @@ public final class TransactionBlock {
                 && (locksReads || readMode.recency(true).isLinearizable())) {
             current.prefetch.proveCatalog();
         }
-        if (!modes.hasSnapshot()) {
-            current.tables().deferSnapshot();
-        }
-        boolean isKept = modes.isSnapshotKept();
-        boolean mayAssume = proof.isDeferred() && !isKept && recency.isLinearizable();
-        if (!mayAssume || !transactions.leaderSnapshots().beginStatement(current)) {
-            boolean isProven = isKept || proof != ReadProof.NONE;
-            current.beginStatement(isProven && !context.postponed.isBeginning());
-        }
+        boolean isProven = modes.isSnapshotKept() || proof != ReadProof.NONE;
+        current.beginStatement(isProven && !context.postponed.isBeginning());
         return current;
+    }
+
+    /// Returns whether a statement on the leader may leave its proof to the commit. Under a fixed
+    /// snapshot only the catalog needs a proof, which is free with a read lease.
+    private boolean canDefer(ReadProof proof) {
+        if (!modes.isSnapshotKept()) {
+            return proof.isDeferred();
+        }
+        return proof == ReadProof.AT_COMMIT
+                && modes.isSnapshotFixed()
+                && !transactions.store().holdsReadLease();
     }
 
     /// Begins a statement with an unproven snapshot, which no isolation level keeps. A snapshot
