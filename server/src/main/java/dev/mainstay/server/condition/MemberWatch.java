@@ -26,6 +26,9 @@ final class MemberWatch implements AutoCloseable {
     private static final Duration CONNECT_PAUSE = Duration.ofSeconds(4);
     private static final Duration REPORT_VALIDITY = Duration.ofSeconds(2);
 
+    /// A new connection has the time of this many polls to get established.
+    private static final int POLLS_PER_CONNECTION = 4;
+
     /// The blocking calls to other members.
     interface Probes {
 
@@ -34,6 +37,9 @@ final class MemberWatch implements AutoCloseable {
 
         /// Opens a new connection, and returns the report if the port gives one.
         @Nullable ConditionReport connect(Member member, Port port) throws IOException;
+
+        /// Makes further calls to the member use a new gRPC connection.
+        void reconnect(Member member);
     }
 
     private record Received(ConditionReport report, Deadline expiry) {}
@@ -50,6 +56,9 @@ final class MemberWatch implements AutoCloseable {
 
     /// Written by the polling thread.
     private volatile boolean isPollFailing;
+
+    /// The failures in a row. Polling thread only.
+    private long failedPolls;
 
     /// @param triesPorts whether this node needs connections to the member, as voters do
     MemberWatch(Member member, Probes probes, BooleanSupplier triesPorts) {
@@ -81,9 +90,15 @@ final class MemberWatch implements AutoCloseable {
         try {
             receive(probes.poll(member));
             isPollFailing = false;
+            failedPolls = 0;
         } catch (IOException | RuntimeException e) {
             LOG.debug("{} gives no report", member.id(), e);
             isPollFailing = true;
+            // A connection can die in silence, as when a firewall forgets it, and TCP is slow to
+            // resume after an outage.
+            if (++failedPolls % POLLS_PER_CONNECTION == 2) {
+                probes.reconnect(member);
+            }
         }
     }
 

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// @param connect opens a new channel to an address
 public record PortProbes(
         ReplicatedLog log,
-        Function<Member, Channel> shared,
+        Function<Member, ManagedChannel> shared,
         Function<String, ManagedChannel> connect)
         implements MemberWatch.Probes {
 
@@ -53,6 +53,11 @@ public record PortProbes(
             }
             case UNRECOGNIZED -> throw new AssertionError(port);
         };
+    }
+
+    @Override
+    public void reconnect(Member member) {
+        shared.apply(member).enterIdle();
     }
 
     private ConditionReport readOnNewChannel(Member member) throws IOException {

@@ -62,7 +62,11 @@ final class ForwardStream implements ClientResponseObserver<ForwardRequest, Forw
     }
 
     boolean isTo(Member member) {
-        return leader.id().equals(member.id()) && leader.grpcAddress().equals(member.grpcAddress());
+        return leader.id().equals(member.id()) && isTo(member.grpcAddress());
+    }
+
+    boolean isTo(String address) {
+        return leader.grpcAddress().equals(address);
     }
 
     boolean isBroken() {
@@ -164,12 +168,12 @@ final class ForwardStream implements ClientResponseObserver<ForwardRequest, Forw
         markBroken();
     }
 
-    /// Closes the stream, because the leader has changed. Any thread.
+    /// Closes the stream, because the leader or the connection has changed. Any thread.
     void close() {
         isBroken = true;
         eventLoop.execute(() -> {
             if (requests != null) {
-                requests.cancel("another member leads", null);
+                requests.cancel("another stream takes over", null);
             }
             markBroken();
         });

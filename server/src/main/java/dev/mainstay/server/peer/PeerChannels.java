@@ -3,6 +3,7 @@ package dev.mainstay.server.peer;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /// One connection per member, opened when it is first needed.
@@ -10,13 +11,36 @@ final class PeerChannels {
 
     private final ConcurrentHashMap<String, ManagedChannel> byAddress = new ConcurrentHashMap<>();
     private final Function<String, ManagedChannel> connect;
+    private final Consumer<String> disconnected;
 
-    PeerChannels(Function<String, ManagedChannel> connect) {
+    /// @param disconnected gets the address when new calls no longer use its last connection
+    PeerChannels(Function<String, ManagedChannel> connect, Consumer<String> disconnected) {
+        this.disconnected = disconnected;
         this.connect = connect;
     }
 
     ManagedChannel to(String address) {
-        return byAddress.computeIfAbsent(address, connect);
+        return byAddress.computeIfAbsent(address, this::open);
+    }
+
+    private ManagedChannel open(String address) {
+        var channel = connect.apply(address);
+        watch(address, channel);
+        return channel;
+    }
+
+    private void watch(String address, ManagedChannel channel) {
+        var state = channel.getState(false);
+        if (state != ConnectivityState.SHUTDOWN) {
+            channel.notifyWhenStateChanged(
+                    state,
+                    () -> {
+                        if (state == ConnectivityState.READY && !channel.isShutdown()) {
+                            disconnected.accept(address);
+                        }
+                        watch(address, channel);
+                    });
+        }
     }
 
     /// Resets the backoff of failed connections. gRPC would wait up to two minutes, and a restarted

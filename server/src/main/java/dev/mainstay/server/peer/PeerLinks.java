@@ -42,6 +42,8 @@ import org.jspecify.annotations.Nullable;
 /// Callbacks run on the event loop.
 public final class PeerLinks implements Peers, PeerCalls {
 
+    private static final Duration REOPEN_PAUSE = Duration.ofSeconds(30);
+
     private final long group;
     private final PeerChannels channels;
     private final Executor eventLoop;
@@ -49,8 +51,10 @@ public final class PeerLinks implements Peers, PeerCalls {
     private final long diskReserveBytes;
     private final AtomicInteger fetches = new AtomicInteger();
 
-    /// Guarded by `this`.
+    /// Guarded by `this`, as is the next field.
     private @Nullable ForwardStream forwards;
+
+    private Deadline nextReopening = Deadline.now();
 
     private final Map<Member, TermStream> terms = new ConcurrentHashMap<>();
 
@@ -67,14 +71,16 @@ public final class PeerLinks implements Peers, PeerCalls {
             Duration requestTimeout,
             long diskReserveBytes) {
         this.group = group;
-        this.channels = new PeerChannels(connect);
+        this.channels =
+                new PeerChannels(
+                        connect, address -> eventLoop.execute(() -> reopenForwards(address)));
         this.eventLoop = eventLoop;
         this.requestTimeout = requestTimeout;
         this.diskReserveBytes = diskReserveBytes;
     }
 
     /// Returns the channel to a member, for parts of the node that have their own gRPC services.
-    public Channel channel(Member member) {
+    public ManagedChannel channel(Member member) {
         return channels.to(member.grpcAddress());
     }
 
@@ -196,7 +202,11 @@ public final class PeerLinks implements Peers, PeerCalls {
     @Override
     public void readAhead(List<Member> members, Command command, Duration atMost, Runnable done) {
         ReadAheadRpc.ask(
-                members.stream().map(this::channel).toList(), group, command, atMost, done);
+                members.stream().<Channel>map(this::channel).toList(),
+                group,
+                command,
+                atMost,
+                done);
     }
 
     private synchronized ForwardStream streamTo(Member leader) {
@@ -210,6 +220,20 @@ public final class PeerLinks implements Peers, PeerCalls {
             forwards = stream;
         }
         return stream;
+    }
+
+    /// Moves the forwarded commands off a connection that was given up as silent, which gRPC's
+    /// keepalive would close only after 12 s. The connection may merely be busy with large
+    /// commands, and so these are not sent again and again.
+    private synchronized void reopenForwards(String address) {
+        var stream = forwards;
+        if (stream != null
+                && stream.isTo(address)
+                && !stream.isBroken()
+                && nextReopening.hasPassed()) {
+            nextReopening = Deadline.in(REOPEN_PAUSE);
+            stream.close();
+        }
     }
 
     @Override

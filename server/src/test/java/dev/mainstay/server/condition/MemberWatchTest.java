@@ -1,0 +1,71 @@
+package dev.mainstay.server.condition;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.consensus.Member;
+import dev.mainstay.server.condition.FailedConnection.Port;
+import dev.mainstay.support.Await;
+import java.io.IOException;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/// What a node learns about a member whose connections fail in part.
+class MemberWatchTest {
+
+    private static final Member MEMBER = new Member(Reports.N1, "h:1", "h:2", "h:3", "h:4");
+    private static final ConditionReport REPORT =
+            ConditionReport.newBuilder().setServing(true).build();
+
+    /// A network with blocked ports, in which the gRPC connection in use has died in silence.
+    private static final class Network implements MemberWatch.Probes {
+        private final Set<Port> blocked;
+
+        /// Written by the polling thread.
+        private volatile boolean isReplaced;
+
+        Network(Port... blocked) {
+            this.blocked = Set.of(blocked);
+        }
+
+        @Override
+        public ConditionReport poll(Member member) throws IOException {
+            if (!isReplaced) {
+                throw new IOException("silent");
+            }
+            return connect(member, Port.GRPC);
+        }
+
+        @Override
+        public ConditionReport connect(Member member, Port port) throws IOException {
+            if (blocked.contains(port)) {
+                throw new IOException("refused");
+            }
+            return REPORT;
+        }
+
+        @Override
+        public void reconnect(Member member) {
+            isReplaced = true;
+        }
+    }
+
+    @Test
+    void aSilentConnection_isReplaced() throws Exception {
+        try (var watch = new MemberWatch(MEMBER, new Network(), () -> false)) {
+            Await.until("a report", () -> watch.report() != null);
+        }
+    }
+
+    /// A SQL port that has never answered may be closed to the other members on purpose.
+    @Test
+    void withoutGrpc_theReportComesOverTheRaftPort() throws Exception {
+        var network = new Network(Port.GRPC, Port.SQL);
+        try (var watch = new MemberWatch(MEMBER, network, () -> true)) {
+            Await.until("a report", () -> network.isReplaced && watch.report() != null);
+
+            assertThat(watch.failedConnections())
+                    .extracting(FailedConnection::getPort)
+                    .containsExactly(Port.GRPC);
+        }
+    }
+}
