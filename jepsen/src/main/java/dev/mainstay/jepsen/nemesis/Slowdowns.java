@@ -1,6 +1,9 @@
 package dev.mainstay.jepsen.nemesis;
 
+import dev.mainstay.jepsen.cluster.KeyValues;
 import dev.mainstay.jepsen.cluster.NodeProcess;
+import dev.mainstay.support.Deadline;
+import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -21,7 +24,10 @@ final class Slowdowns {
     private static final int STOP_MILLIS_MIN = 200;
     private static final int STOP_MILLIS_MAX = 900;
     private static final int RUN_MILLIS = 100;
-    // The time limit for evidence. A node reads only what it has flushed and not cached.
+    private static final int FILL_BYTES = 16 << 10;
+    private static final Duration FILL_EVERY = Duration.ofMillis(200);
+    private static final Duration PUT = Duration.ofSeconds(2);
+    // The time limit for evidence.
     private static final Duration FIRST_TRACE = Duration.ofSeconds(60);
 
     private Slowdowns() {}
@@ -91,7 +97,8 @@ final class Slowdowns {
                 "each sync of %s takes %d ms"
                         .formatted(ArenaQueries.names(nodes), delay.toMillis()),
                 () -> {
-                    long count = awaitIncrease(slowed, before);
+                    var _ = ArenaQueries.await(FIRST_TRACE, () -> slowed.getAsLong() > before);
+                    long count = slowed.getAsLong() - before;
                     for (var node : nodes) {
                         disks.slow(node, Duration.ZERO);
                     }
@@ -112,16 +119,23 @@ final class Slowdowns {
                 List.of(node),
                 "each read of n%d takes %d ms".formatted(node, millis),
                 () -> {
-                    long count = awaitIncrease(slowed, before);
+                    var deadline = Deadline.in(FIRST_TRACE);
+                    while (slowed.getAsLong() == before && deadline.sleep(FILL_EVERY)) {
+                        fillLog(arena, node);
+                    }
+                    long count = slowed.getAsLong() - before;
                     disks.slowReads(node, Duration.ZERO);
                     return new Fault.Evidence(count > 0, count + " reads slowed");
                 });
     }
 
-    private static long awaitIncrease(LongSupplier counter, long before)
-            throws InterruptedException {
-        var _ = ArenaQueries.await(FIRST_TRACE, () -> counter.getAsLong() > before);
-        return counter.getAsLong() - before;
+    /// Brings the next flush nearer. Under a light load, a node reads its files only after a flush.
+    private static void fillLog(Arena arena, int node) {
+        try (var values = new KeyValues(arena.endpoint(node), PUT)) {
+            values.put("slow-reads", "v".repeat(FILL_BYTES));
+        } catch (StatusRuntimeException _) {
+            // Other faults may be under way.
+        }
     }
 
     private static Fault starve(Arena arena, RandomGenerator random) throws InterruptedException {
