@@ -12,8 +12,10 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
@@ -106,10 +108,10 @@ final class ApplyBridge extends BaseStateMachine {
     /// by Ratis' other threads.
     private volatile @Nullable SnapshotInfo latest;
 
-    /// The last time that the term of applied entries rose. Written by the apply thread.
-    private volatile TermChange termChange = new TermChange(0, 0);
+    /// For the latest terms of applied entries, the term of the entries before.
+    private final NavigableMap<Long, Long> termsBefore = new ConcurrentSkipListMap<>();
 
-    private record TermChange(long from, long to) {}
+    private static final int TERMS_KEPT = 16;
 
     // Apply thread only.
     private long configurationTerm;
@@ -272,8 +274,7 @@ final class ApplyBridge extends BaseStateMachine {
 
     /// See [dev.mainstay.consensus.ReplicatedLog#termBefore].
     long termBefore(long term) {
-        var change = termChange;
-        return change.to == term ? change.from : term - 1;
+        return termsBefore.getOrDefault(term, term - 1);
     }
 
     // --- installing a checkpoint
@@ -333,7 +334,10 @@ final class ApplyBridge extends BaseStateMachine {
         // The first entry of every leader is a configuration.
         var applied = getLastAppliedTermIndex();
         if (applied.getTerm() < term && applied.getIndex() == index - 1) {
-            termChange = new TermChange(applied.getTerm(), term);
+            termsBefore.put(term, applied.getTerm());
+            if (termsBefore.size() > TERMS_KEPT) {
+                termsBefore.pollFirstEntry();
+            }
         }
         configurationTerm = term;
         events.membershipChanged(

@@ -232,7 +232,7 @@ public final class SqlServer implements AutoCloseable {
             SqlEngine engine,
             UnaryOperator<byte[]> answers) {
         return new RemoteSessionService.Service(
-                transactions.locks(),
+                transactions.lockOwners(),
                 engine::serveSequenceRequest,
                 dependencies.commitAwaited,
                 store.localLog(),
@@ -240,10 +240,7 @@ public final class SqlServer implements AutoCloseable {
                 answers,
                 () -> store.open(Recency.STRICT),
                 transactions::exported,
-                term -> {
-                    store.awaitTerm(term);
-                    transactions.lockOwners().reclaimAll();
-                });
+                store::awaitTerm);
     }
 
     private static PgPort openPort(

@@ -78,9 +78,9 @@ public final class GrpcPort {
                 .channelType(threads.clientChannel())
                 .directExecutor()
                 .maxInboundMessageSize(PEER_MESSAGE_BYTES_MAX)
-                // Detects a peer that vanished without closing; the peers permit such frequent
-                // pings.
-                .keepAliveTime(2, TimeUnit.SECONDS)
+                // Detects a peer that vanished without closing. gRPC allows no shorter
+                // interval, so locks and leases must not depend on it.
+                .keepAliveTime(10, TimeUnit.SECONDS)
                 .keepAliveTimeout(2, TimeUnit.SECONDS)
                 .keepAliveWithoutCalls(true)
                 .disableRetry()

@@ -117,7 +117,7 @@ class SqlReplicationTest {
         member.remoteSessions()
                 .open(
                         new RemoteSessionService.Service(
-                                new TransactionManager(store, TempDirectory.SYSTEM).locks(),
+                                new TransactionManager(store, TempDirectory.SYSTEM).lockOwners(),
                                 question -> question,
                                 () -> {},
                                 store.localLog(),

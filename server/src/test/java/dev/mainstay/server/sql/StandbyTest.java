@@ -9,6 +9,8 @@ import dev.mainstay.server.pgwire.DevServer;
 import dev.mainstay.server.pgwire.PgPort;
 import dev.mainstay.server.pgwire.RawClient;
 import dev.mainstay.sql.txn.MemoryReplica;
+import dev.mainstay.sql.txn.lock.LockLease;
+import dev.mainstay.support.Await;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -17,6 +19,8 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -503,6 +507,31 @@ class StandbyTest {
                 last = answer("SELECT 1");
             }
             assertThat(last).startsWith("57P01 ");
+        }
+    }
+
+    @Test
+    void holdersOfAdvisoryLocks_endWithTheLease_whetherIdleOrAsleep() throws Exception {
+        var clock = new AtomicLong();
+        replica.setLeaseClock(clock::get);
+        try (var idle = connect();
+                var asleep = connect()) {
+            Clients.answer(idle, "SELECT pg_advisory_lock(1)");
+            var sleep =
+                    new FutureTask<>(() ->
+                            Clients.answer(
+                                    asleep, "SELECT pg_advisory_xact_lock(2), pg_sleep(100)"));
+            Thread.startVirtualThread(sleep);
+            var held = "SELECT count(*) FROM pg_locks WHERE locktype = 'advisory'";
+            Await.until("both hold their locks", () -> answer(held).equals("2"));
+            replica.failProofs(false);
+            clock.set(LockLease.HOLD.toNanos());
+
+            server.renewLocks();
+
+            replica.allowProofs();
+            assertThat(sleep.get()).startsWith("57P01 ");
+            Await.until("both have ended", () -> answer(held).equals("0"));
         }
     }
 

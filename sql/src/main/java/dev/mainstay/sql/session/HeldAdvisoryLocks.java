@@ -25,8 +25,8 @@ public final class HeldAdvisoryLocks implements AdvisoryLocks {
     /// The transaction locks, in the order in which they were first taken.
     private final SequencedSet<Lock> ofTransaction = new LinkedHashSet<>();
 
-    /// Whether `ofSession` is not empty. Volatile: other threads read it in [#mustEndSession].
-    private volatile boolean hasSessionLocks;
+    /// Whether any lock is held. Volatile: other threads read it in [#mustEndSession].
+    private volatile boolean hasLocks;
 
     private record Lock(Name name, boolean isShared) {
         Lock(LockNumber number, boolean isShared) {
@@ -63,8 +63,8 @@ public final class HeldAdvisoryLocks implements AdvisoryLocks {
             ofTransaction.add(lock);
         } else {
             count(lock, 1);
-            setHasSessionLocks(true);
         }
+        publishHasLocks();
         return true;
     }
 
@@ -114,7 +114,7 @@ public final class HeldAdvisoryLocks implements AdvisoryLocks {
 
     /// Releases the candidates that neither the session nor the transaction still holds.
     private void release(Collection<Lock> candidates) {
-        setHasSessionLocks(!ofSession.isEmpty());
+        publishHasLocks();
         var kept = new HashMap<Name, Kept>();
         for (var lock : candidates) {
             if (!isWanted(lock.name, lock.isShared)) {
@@ -125,13 +125,14 @@ public final class HeldAdvisoryLocks implements AdvisoryLocks {
         locks.keep(kept);
     }
 
-    private void setHasSessionLocks(boolean has) {
-        if (has && !hasSessionLocks) {
-            context.node.withSessionLocks.add(context.processId);
-        } else if (!has && hasSessionLocks) {
-            context.node.withSessionLocks.remove(context.processId);
+    private void publishHasLocks() {
+        boolean has = !ofSession.isEmpty() || !ofTransaction.isEmpty();
+        if (has && !hasLocks) {
+            context.node.withAdvisoryLocks.add(context.processId);
+        } else if (!has && hasLocks) {
+            context.node.withAdvisoryLocks.remove(context.processId);
         }
-        hasSessionLocks = has;
+        hasLocks = has;
     }
 
     private boolean isWanted(Name name, boolean isShared) {
@@ -166,6 +167,6 @@ public final class HeldAdvisoryLocks implements AdvisoryLocks {
     /// Whether the session believes that it holds a lock which another session may have had. As in
     /// PostgreSQL, a client can learn of that only through the end of its session. Any thread.
     boolean mustEndSession() {
-        return hasSessionLocks && locks.hasLost();
+        return hasLocks && locks.hasLost();
     }
 }

@@ -300,6 +300,10 @@ public final class Session implements AutoCloseable {
     /// Keeps cancel requests from now until the session waits for its client again.
     public void beginMessage() {
         context.cancellation.beginWork();
+        // After a pause of the process, a message may be faster than the timer.
+        if (context.locks.mustEndSession()) {
+            terminate();
+        }
     }
 
     /// Marks the session as waiting for its client.

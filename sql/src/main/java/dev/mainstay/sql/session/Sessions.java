@@ -61,7 +61,7 @@ public final class Sessions implements Backends, AutoCloseable {
     private final Map<Integer, Session> open = new ConcurrentHashMap<>();
 
     /// The process ids of the sessions that hold advisory locks beyond their transactions.
-    final Set<Integer> withSessionLocks = ConcurrentHashMap.newKeySet();
+    final Set<Integer> withAdvisoryLocks = ConcurrentHashMap.newKeySet();
 
     private final ScheduledThreadPoolExecutor timer;
     private final AdmissionControl admission;
@@ -189,7 +189,7 @@ public final class Sessions implements Backends, AutoCloseable {
 
     void forget(int processId) {
         slots.release(processId);
-        withSessionLocks.remove(processId);
+        withAdvisoryLocks.remove(processId);
         open.remove(processId);
     }
 
@@ -260,11 +260,11 @@ public final class Sessions implements Backends, AutoCloseable {
         return broadcast;
     }
 
-    /// Reclaims locks from a new leader, and terminates sessions that cannot get their advisory
-    /// locks back, as if their server had died. Must be called often.
+    /// Reclaims locks from a new leader, and terminates sessions that have lost an advisory lock,
+    /// as if their server had died. Must be called often.
     public void renewLocks() {
         transactions.lockOwners().followLeader();
-        withSessionLocks.stream()
+        withAdvisoryLocks.stream()
                 .map(open::get)
                 .filter(one -> one != null && one.context().locks.mustEndSession())
                 .forEach(Session::terminate);

@@ -5,8 +5,10 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.spill.TempDirectory;
 import dev.mainstay.sql.txn.lock.LockBatch;
 import dev.mainstay.sql.txn.lock.LockOwner;
+import dev.mainstay.sql.txn.lock.PastGrants;
 import dev.mainstay.sql.txn.owner.LeaderLocks;
 import dev.mainstay.sql.txn.store.CommitCommands;
+import dev.mainstay.sql.txn.store.LockPeers;
 import dev.mainstay.sql.txn.store.Recency;
 import dev.mainstay.sql.txn.store.ReplayControl;
 import dev.mainstay.sql.txn.store.ReplicatedStore;
@@ -36,6 +38,7 @@ import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.storage.MemoryByteStore;
+import dev.mainstay.support.Deadline;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -47,7 +50,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -56,6 +61,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -81,6 +87,8 @@ public final class MemoryReplica implements ReplicatedStore {
     /// Volatile: set by tests.
     private volatile long term;
 
+    private volatile @Nullable LongSupplier leaseClock;
+    private volatile Runnable leaseWait = () -> {};
     private volatile boolean isSilent;
     private volatile boolean isSized;
 
@@ -241,6 +249,55 @@ public final class MemoryReplica implements ReplicatedStore {
             }
         }
         return nodes.stream().noneMatch(node -> node.isSilent);
+    }
+
+    /// Gives this node a clock for its lock leases, which otherwise never end.
+    public void setLeaseClock(LongSupplier clock) {
+        leaseClock = clock;
+    }
+
+    /// Sets how this node, as a new leader, waits for the leases of earlier terms.
+    public void setLeaseWait(Runnable wait) {
+        leaseWait = wait;
+    }
+
+    @Override
+    public LockPeers lockPeers() {
+        return new LockPeers() {
+            @Override
+            public boolean isOnlyVoter() {
+                return leaseClock == null;
+            }
+
+            @Override
+            public long nanoTime() {
+                var clock = leaseClock;
+                return clock == null ? 0 : clock.getAsLong();
+            }
+
+            @Override
+            public CompletableFuture<Boolean> confirmTerm(long number) {
+                if (isDeposed) {
+                    learn();
+                }
+                return CompletableFuture.completedFuture(term == number && !failsProofs);
+            }
+
+            @Override
+            public void awaitOlderLeases(long number, Deadline end) {
+                leaseWait.run();
+            }
+
+            @Override
+            public PastGrants pastGrants(long past, Map<Key, Integer> locks) {
+                return nodes.stream()
+                        .filter(node -> node.transactions != null && !node.isSilent)
+                        .map(node -> node.locks().pastGrants(past, locks))
+                        .filter(answer -> answer != PastGrants.UNKNOWN)
+                        .findAny()
+                        .orElse(PastGrants.UNKNOWN);
+            }
+        };
     }
 
     /// A new leader does not wait for the locks of this node, as after a failure.

@@ -1,5 +1,6 @@
 package dev.mainstay.server.sql.commit;
 
+import dev.mainstay.consensus.Member;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Readiness;
 import dev.mainstay.server.gateway.WakeUp;
@@ -10,6 +11,7 @@ import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// What both ends of a lock stream need of their node's gateway. Thread-safe.
 final class GatewayLockSupport implements LeaderLink.LocalStore, RemoteSessionService.LocalLog {
@@ -35,13 +37,28 @@ final class GatewayLockSupport implements LeaderLink.LocalStore, RemoteSessionSe
     }
 
     @Override
-    public long index() {
-        return gateway.store().position().index();
+    public void catchUp() {
+        waits.awaitReady(ready -> gateway.whenLeased(waits.deadline(), ready));
     }
 
     @Override
-    public Duration timeout() {
-        return waits.timeout;
+    public boolean isSlow(String member) {
+        return named(member).anyMatch(one -> gateway.conditions().isImpaired(one.id()));
+    }
+
+    @Override
+    public boolean hasExited(String member) {
+        return named(member).anyMatch(ExitProbe::hasExited);
+    }
+
+    private Stream<Member> named(String id) {
+        return gateway.membership().members().stream()
+                .filter(one -> one.id().toString().equals(id));
+    }
+
+    @Override
+    public long index() {
+        return gateway.store().position().index();
     }
 
     @Override

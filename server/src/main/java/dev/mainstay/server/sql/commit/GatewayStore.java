@@ -6,6 +6,7 @@ import dev.mainstay.server.sql.remote.LeaderLink;
 import dev.mainstay.server.sql.remote.MemberProgress;
 import dev.mainstay.server.sql.remote.RemoteSessionService;
 import dev.mainstay.sql.txn.lock.LockOwner;
+import dev.mainstay.sql.txn.store.LockPeers;
 import dev.mainstay.sql.txn.store.Recency;
 import dev.mainstay.sql.txn.store.ReplayControl;
 import dev.mainstay.sql.txn.store.ReplicatedStore;
@@ -63,7 +64,7 @@ public final class GatewayStore implements ReplicatedStore {
         waits = new GatewayWaits(gateway, timeout);
         views = new ReadViews(gateway, formats, link, waits);
         standbyWait = new StandbyWait(gateway, link);
-        recovery = new LockRecovery(gateway, formats, link);
+        recovery = new LockRecovery(gateway, formats, link, this::hasLeader);
         lockSupport = new GatewayLockSupport(gateway, waits);
         pacing = new BulkPacing(gateway, link, timeout);
         intents = new IntentCommands(gateway, pacing::await, timeout);
@@ -202,8 +203,13 @@ public final class GatewayStore implements ReplicatedStore {
 
     /// Prepares this node to reclaim its locks from the leader of `term`; see
     /// [LockRecovery#awaitTerm].
-    public void awaitTerm(long term) {
-        recovery.awaitTerm(term);
+    public boolean awaitTerm(long term) {
+        return recovery.awaitTerm(term);
+    }
+
+    @Override
+    public LockPeers lockPeers() {
+        return recovery;
     }
 
     @Override

@@ -1,91 +1,222 @@
 package dev.mainstay.server.sql.commit;
 
 import dev.mainstay.consensus.Member;
+import dev.mainstay.consensus.MemberId;
 import dev.mainstay.server.gateway.FormatGate;
 import dev.mainstay.server.gateway.Gateway;
+import dev.mainstay.server.gateway.Readiness;
+import dev.mainstay.server.gateway.WakeUp;
 import dev.mainstay.server.sql.remote.LeaderLink;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.txn.lock.LockOwner.LostException;
+import dev.mainstay.sql.txn.lock.PastGrants;
+import dev.mainstay.sql.txn.store.LockPeers;
 import dev.mainstay.statemachine.Feature;
+import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Moves SQL locks to a new leader. The leader asks each member to reclaim the locks of its
 /// sessions ([#askOthers]), and the member first waits until it knows that leader ([#awaitTerm]).
 /// Meanwhile [dev.mainstay.sql.txn.owner.LeaderLocks] grants no new lock. Blocking, any thread.
-final class LockRecovery {
-    /// How long a member may take to show that it lives. After a switchover all members should
-    /// answer, so the limit is long. After a failure the old leader may never answer while every
-    /// writer waits, so the limit is short.
-    private static final long SWITCHOVER_MILLIS = 1_500;
+final class LockRecovery implements LockPeers {
+    /// How long a member may take to show that it lives. The limit suits a distant member.
+    private static final long ANSWER_MILLIS = 1_500;
 
-    private static final long FAILOVER_MILLIS = 100;
+    /// The same for a failed leader or an impaired member, which may never answer while every
+    /// writer waits.
+    private static final long SUSPECT_ANSWER_MILLIS = 100;
 
     /// How long a member that lives may take to reclaim its locks.
-    private static final long RECLAIM_MILLIS = 5_000;
+    private static final long RECLAIM_MILLIS = 3_000;
+
+    private static final long IMPAIRED_RECLAIM_MILLIS = 300;
+
+    /// How long a member waits to learn a term that a majority knows. With a hung disk it never
+    /// does.
+    private static final Duration LEARN_TERM = Duration.ofMillis(500);
+
+    private static final Duration POLL = Duration.ofMillis(50);
 
     private final Gateway gateway;
     private final FormatGate formats;
     private final LeaderLink link;
+    private final BooleanSupplier hearsLeader;
 
-    LockRecovery(Gateway gateway, FormatGate formats, LeaderLink link) {
+    /// The last other member that was seen to lead. Volatile: written by [#nodeStatus].
+    private volatile @Nullable MemberId formerLeader;
+
+    /// A term whose grants no member has known, so that further reclaims fail without a wait.
+    /// Volatile: written by any reclaim.
+    private volatile long unknownTerm;
+
+    LockRecovery(
+            Gateway gateway, FormatGate formats, LeaderLink link, BooleanSupplier hearsLeader) {
         this.formats = formats;
         this.gateway = gateway;
         this.link = link;
+        this.hearsLeader = hearsLeader;
     }
 
     LeaderLink.NodeStatus nodeStatus() {
         var now = gateway.status();
+        if (now.leader() != null && !now.self().equals(now.leader())) {
+            formerLeader = now.leader();
+        }
         return new LeaderLink.NodeStatus(
-                now.leader(), now.term(), gateway.store().position().revision(), formats::allows);
+                now.self().toString(),
+                now.leader(),
+                now.term(),
+                gateway.store().position().revision(),
+                formats::allows,
+                hearsLeader.getAsBoolean(),
+                gateway.conditions().isImpaired(now.self()));
+    }
+
+    @Override
+    public boolean isOnlyVoter() {
+        var members = gateway.membership();
+        return members.voters().size() == 1
+                && members.previous().isEmpty()
+                && members.voters().getFirst().id().equals(gateway.status().self());
+    }
+
+    @Override
+    public long electedTerm() {
+        var now = gateway.status();
+        return now.isLeader() ? now.term() : 0;
+    }
+
+    /// A read index is the proof. This node need not have applied it, so the wait for that gets no
+    /// time.
+    @Override
+    public CompletableFuture<Boolean> confirmTerm(long term) {
+        if (gateway.leadingTerm() != term) {
+            return CompletableFuture.completedFuture(false);
+        }
+        var answer = new CompletableFuture<Readiness>();
+        WakeUp<Readiness> ready = answer::complete;
+        gateway.whenLeased(Deadline.now(), ready);
+        return answer.thenApply(
+                how -> !(how instanceof Readiness.NoLeader) && gateway.leadingTerm() == term);
+    }
+
+    /// Returns the members that can reclaim locks from this node.
+    private List<Member> others() {
+        var self = gateway.status().self();
+        return formats.allows(Feature.LOCK_TERMS)
+                ? gateway.membership().members().stream()
+                        .filter(one -> !one.id().equals(self))
+                        .toList()
+                : List.of();
+    }
+
+    private void forOthers(Consumer<Member> work) {
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            others().forEach(member -> threads.execute(() -> work.accept(member)));
+        }
     }
 
     /// Asks all other members to reclaim their locks, and waits for them. Returns whether all have
-    /// answered in time. Runs on the new leader.
+    /// done so in time. Runs on the new leader.
     boolean askOthers(long term) {
         link.followLeader();
-        if (!formats.allows(Feature.LOCK_TERMS)) {
-            return true;
-        }
-        var self = gateway.status().self();
-        long timeoutMillis =
-                gateway.offer().isSwitchoverTo(term) ? SWITCHOVER_MILLIS : FAILOVER_MILLIS;
-        var late = ConcurrentHashMap.<Member>newKeySet();
-        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            for (var member : gateway.membership().members()) {
-                if (!member.id().equals(self)) {
-                    threads.execute(() -> ask(member, term, timeoutMillis, late));
-                }
+        var failed = gateway.offer().isSwitchoverTo(term) ? null : formerLeader;
+        var isComplete = new AtomicBoolean(true);
+        forOthers(member -> {
+            if (!ask(member, term, member.id().equals(failed))) {
+                isComplete.set(false);
             }
-        }
-        return late.isEmpty();
+        });
+        return isComplete.get();
     }
 
-    private void ask(Member member, long term, long timeoutMillis, Set<Member> late) {
+    private boolean ask(Member member, long term, boolean hasFailed) {
+        boolean isImpaired = gateway.conditions().isImpaired(member.id());
         try {
-            var _ = link.progress(member, 0, 0, timeoutMillis);
-            link.recover(member, term, RECLAIM_MILLIS);
+            var _ =
+                    link.progress(
+                            member,
+                            0,
+                            0,
+                            hasFailed || isImpaired ? SUSPECT_ANSWER_MILLIS : ANSWER_MILLIS);
+            return link.recovery(member, isImpaired ? IMPAIRED_RECLAIM_MILLIS : RECLAIM_MILLIS)
+                    .reclaim(term);
         } catch (LostException | SqlException _) {
             // The member's sessions can still reclaim the locks that nobody else takes.
-            late.add(member);
+            return false;
         }
     }
 
-    /// Waits a limited time until this member knows the leader of `term`, and then retires its lock
-    /// stream of an older term. Runs on a member that the new leader has asked to reclaim.
-    void awaitTerm(long term) {
-        var _ =
-                Deadline.in(Duration.ofMillis(RECLAIM_MILLIS))
+    @Override
+    public void awaitOlderLeases(long term, Deadline end) {
+        forOthers(member -> {
+            var _ =
+                    end.awaitUninterruptibly(
+                            POLL,
+                            () -> electedTerm() != term || hasLeftTermsBefore(member, term, end));
+        });
+    }
+
+    private boolean hasLeftTermsBefore(Member member, long term, Deadline end) {
+        try {
+            return link.recovery(member, end.remaining().toMillis() + 1).hasLeftTermsBefore(term);
+        } catch (LostException | SqlException _) {
+            // Before the end, only a closed connection fails the request.
+            return end.hasPassed() || ExitProbe.hasExited(member);
+        }
+    }
+
+    @Override
+    public PastGrants pastGrants(long term, Map<Key, Integer> locks) {
+        if (term == unknownTerm) {
+            return PastGrants.UNKNOWN;
+        }
+        var first = new CompletableFuture<PastGrants>();
+        Thread.startVirtualThread(() -> {
+            forOthers(member -> askForGrants(member, term, locks, first));
+            if (first.complete(PastGrants.UNKNOWN)) {
+                unknownTerm = term;
+            }
+        });
+        return first.join();
+    }
+
+    private void askForGrants(
+            Member member,
+            long term,
+            Map<Key, Integer> locks,
+            CompletableFuture<PastGrants> first) {
+        try {
+            var answer = link.recovery(member, ANSWER_MILLIS).pastGrants(term, locks);
+            if (answer != PastGrants.UNKNOWN) {
+                first.complete(answer);
+            }
+        } catch (LostException | SqlException _) {
+            // Another member may have led in that term.
+        }
+    }
+
+    /// Waits briefly until this member knows the leader of `term`, and then retires its lock stream
+    /// of an older term. Returns whether the leader is known.
+    boolean awaitTerm(long term) {
+        boolean isKnown =
+                Deadline.in(LEARN_TERM)
                         .awaitRoundTrip(() -> {
                             var now = gateway.status();
                             return now.term() > term
                                     || (now.term() == term && now.leader() != null);
                         });
         link.followLeader();
+        return isKnown;
     }
 
     /// Asks the leader which sessions a session waits for.

@@ -3,6 +3,7 @@ package dev.mainstay.server.sql.remote;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.txn.lock.LockLease;
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.sql.txn.lock.LockOwner.LostException;
 import dev.mainstay.statemachine.Feature;
@@ -10,7 +11,6 @@ import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.support.Deadline;
 import io.grpc.Channel;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -27,11 +27,11 @@ import org.jspecify.annotations.Nullable;
 /// event loop.
 public final class LeaderLink implements AutoCloseable {
 
-    private static final Duration RENEWAL = Duration.ofMillis(500);
     private static final long BLOCKERS_MILLIS = 1_000;
     private static final long READ_INDEX_MILLIS = 1_000;
 
     private final LongAdder requests = new LongAdder();
+    private final LagRefusal refusal = new LagRefusal();
     private final long group;
     private final Function<Member, Channel> channels;
     private final Executor eventLoop;
@@ -43,7 +43,8 @@ public final class LeaderLink implements AutoCloseable {
     private final Map<MemberId, LinkStream> others = new HashMap<>();
 
     /// Guarded by `this`, like the next field.
-    private Supplier<NodeStatus> status = () -> new NodeStatus(null, 0, 0, _ -> false);
+    private Supplier<NodeStatus> status =
+            () -> new NodeStatus("", null, 0, 0, _ -> false, false, false);
 
     private Deadline nextRenewal = Deadline.now();
 
@@ -52,8 +53,16 @@ public final class LeaderLink implements AutoCloseable {
     /// @param leader null while none is known
     /// @param revision the newest that this node has applied
     /// @param features tests whether the cluster allows a feature
+    /// @param hearsLeader whether Raft has lately heard from the leader
+    /// @param isSlow whether this node is clearly slower than a majority
     public record NodeStatus(
-            @Nullable MemberId leader, long term, long revision, Predicate<Feature> features) {
+            String name,
+            @Nullable MemberId leader,
+            long term,
+            long revision,
+            Predicate<Feature> features,
+            boolean hearsLeader,
+            boolean isSlow) {
         boolean hasLockTerms() {
             return features.test(Feature.LOCK_TERMS);
         }
@@ -74,15 +83,21 @@ public final class LeaderLink implements AutoCloseable {
     /// blocks.
     public synchronized void followLeader() {
         var current = stream;
+        var now = status.get();
+        if (now.isSlow) {
+            refusal.prolong();
+        }
         if (current == null || current.isBroken()) {
             return;
         }
-        var now = status.get();
         if (now.term != current.term()) {
             current.retire();
-        } else if (now.hasLockTerms() && nextRenewal.hasPassed()) {
-            nextRenewal = Deadline.in(RENEWAL);
-            current.renewLease(now.revision, false);
+            return;
+        }
+        current.keepConnected();
+        if (now.hasLockTerms() && nextRenewal.hasPassed()) {
+            nextRenewal = Deadline.in(LockLease.RENEWAL);
+            current.lease().beginInterval(now);
             current.cache.giveBackIdle();
         }
     }
@@ -91,7 +106,7 @@ public final class LeaderLink implements AutoCloseable {
     ///
     /// @param session the owner's process id
     public synchronized LockOwner newLockOwner(Member leader, int session, LocalStore store) {
-        return new RemoteLockOwner(streamToLeader(leader), session, status.get(), store);
+        return new RemoteLockOwner(streamToLeader(leader), session, status.get(), store, refusal);
     }
 
     /// Asks the leader for an index that covers every commit acknowledged so far. Returns -1 if it
@@ -132,10 +147,9 @@ public final class LeaderLink implements AutoCloseable {
         return found;
     }
 
-    /// Asks a member to reclaim its locks from this node, which leads in `term`. Throws
-    /// [LostException] if the member does not answer in time.
-    public void recover(Member member, long term, long millis) {
-        streamToMember(member).call(LinkProtocol.Op.RECOVER, out -> out.int64(term), millis);
+    /// Returns a new leader's requests to a member, each with this timeout.
+    public RecoveryRequests recovery(Member member, long millis) {
+        return new RecoveryRequests(streamToMember(member), millis);
     }
 
     /// What a lock owner needs of its own node.
@@ -146,8 +160,8 @@ public final class LeaderLink implements AutoCloseable {
         /// Waits until this node has applied an entry of the log.
         void awaitIndex(long index);
 
-        /// Returns how long a statement waits for the leader.
-        Duration timeout();
+        /// Waits until this node has applied every commit that was acknowledged before.
+        void catchUp();
 
         /// Returns a new transaction id, or 0 if the node cannot make one yet.
         long tryNewId();
@@ -205,8 +219,8 @@ public final class LeaderLink implements AutoCloseable {
         if (current != null && !current.isBroken() && current.isTo(member)) {
             return current;
         }
-        var next = new LinkStream(group, member, 0, eventLoop, () -> {});
-        next.open(channels.apply(member));
+        var next = new LinkStream(member, 0, channels.apply(member), eventLoop, () -> {});
+        next.open(group);
         others.put(member.id(), next);
         return next;
     }
@@ -224,11 +238,10 @@ public final class LeaderLink implements AutoCloseable {
             }
             current.retire();
         }
-        var next = new LinkStream(group, leader, now.term, eventLoop, requests::increment);
-        next.open(channels.apply(leader));
-        if (now.hasLockTerms()) {
-            next.renewLease(now.revision, true);
-        }
+        var next =
+                new LinkStream(
+                        leader, now.term, channels.apply(leader), eventLoop, requests::increment);
+        next.openWithLease(group, now, refusal::begin);
         stream = next;
         return next;
     }

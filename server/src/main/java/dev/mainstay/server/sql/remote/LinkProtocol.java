@@ -81,7 +81,7 @@ final class LinkProtocol {
         DETACH('q'),
         /// Asks which sessions a session waits for.
         BLOCKERS('w'),
-        /// A new leader asks a member to reclaim its locks.
+        /// Carries one of the [RecoveryRequests].
         RECOVER('y'),
 
         /// Sets an owner's `deadlock_timeout`. Needs `Feature.DEADLOCK_TIMEOUTS`.
@@ -104,7 +104,10 @@ final class LinkProtocol {
         /// Carries a `LockBatch`; see [RemoteLockBatch].
         TAKE_BATCH('B'),
         /// Asks for a read index, which the leader's lease may prove. The response is -1 for none.
-        READ_INDEX('I');
+        READ_INDEX('I'),
+
+        /// See [Reconnect]. Only a leader that has sent a [LeaseRenewal.Reply] knows it.
+        RECONNECT('A');
 
         final char letter;
 

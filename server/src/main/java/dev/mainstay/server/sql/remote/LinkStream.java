@@ -1,66 +1,65 @@
 package dev.mainstay.server.sql.remote;
 
 import dev.mainstay.consensus.Member;
+import dev.mainstay.server.sql.remote.LeaderLink.NodeStatus;
 import dev.mainstay.server.sql.remote.LinkProtocol.Op;
 import dev.mainstay.server.sql.remote.LinkProtocol.ResponseCode;
+import dev.mainstay.sql.error.ClusterWait;
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.error.StatementErrors;
+import dev.mainstay.sql.error.WaitEvent;
+import dev.mainstay.sql.txn.lock.LockLease;
 import dev.mainstay.sql.txn.lock.LockOwner.LostException;
 import dev.mainstay.sql.txn.lock.LockOwner.Tenure;
-import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
 import dev.mainstay.statemachine.mvcc.Key;
-import io.grpc.CallOptions;
+import dev.mainstay.support.Deadline;
 import io.grpc.Channel;
-import io.grpc.stub.ClientCallStreamObserver;
-import io.grpc.stub.ClientCalls;
-import io.grpc.stub.ClientResponseObserver;
+import java.time.Duration;
 import java.util.Map;
-import java.util.UUID;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The client side of one gRPC stream to another member: sends requests and matches the responses.
-/// A broken stream stays broken.
-final class LinkStream implements ClientResponseObserver<byte[], byte[]> {
+/// The client side of one stream to another member: sends requests and matches the responses. A
+/// broken stream stays broken.
+final class LinkStream {
 
     /// See [#retire].
-    private static final long RETIREMENT_SECONDS = 2;
+    private static final long RETIREMENT_MILLIS = 2_000;
+
+    /// See [#awaitCleanup].
+    private static final Duration CLEANUP = Duration.ofSeconds(2);
+
+    /// See [#surrender].
+    private static final long SURRENDER_MILLIS = 200;
 
     /// See [#isLively]. The leader revokes a lease after 5 s of silence.
     private static final long LIVELY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     final LockCache cache = new LockCache(this);
 
-    private final long group;
     private final long term;
-    private final TxnId lease;
     private final Member leader;
-    private final Executor eventLoop;
     private final Runnable onRequest;
     private final AtomicLong numbers = new AtomicLong();
     private final Map<Long, CompletableFuture<Response>> open = new ConcurrentHashMap<>();
 
-    /// Set before other threads see the stream.
-    private @Nullable OutgoingMessages requests;
+    private final OutgoingCall call;
 
-    private @Nullable ClientCallStreamObserver<byte[]> call;
+    /// Set before other threads see the stream.
+    private @Nullable HeldLease lease;
 
     /// Volatile: written by the event loop and by the thread that closes the stream.
     private volatile boolean isBroken;
-
-    /// See [Tenure]. Volatile: written by the event loop.
-    private volatile long confirmed = -1;
 
     /// When the last answered [#ping] was sent. Volatile: written by the event loop.
     private volatile long heardNanos = System.nanoTime();
@@ -74,27 +73,38 @@ final class LinkStream implements ClientResponseObserver<byte[], byte[]> {
 
     /// @param term in which the member leads; 0 for a stream that carries no locks
     /// @param onRequest runs for each request that expects a response, except for the lease
-    LinkStream(long group, Member leader, long term, Executor eventLoop, Runnable onRequest) {
+    LinkStream(Member leader, long term, Channel channel, Executor eventLoop, Runnable onRequest) {
         this.onRequest = onRequest;
         this.term = term;
-        var random = UUID.randomUUID();
-        // Never 0 in the high half, which is reserved for the ids that nodes generate.
-        lease = new TxnId(random.getMostSignificantBits() | 1, random.getLeastSignificantBits());
-        this.group = group;
         this.leader = leader;
-        this.eventLoop = eventLoop;
+        call = new OutgoingCall(channel, eventLoop, this::receive, this::markBroken);
     }
 
-    void open(Channel channel) {
-        ClientCalls.asyncBidiStreamingCall(
-                channel.newCall(LinkProtocol.OPEN, CallOptions.DEFAULT), this);
+    /// Opens a stream that carries no locks.
+    void open(long group) {
+        call.open(false);
         sendOneWay(Op.HELLO, out -> out.int64(group));
     }
 
-    @Override
-    public void beforeStart(ClientCallStreamObserver<byte[]> started) {
-        call = started;
-        requests = new OutgoingMessages(started, this::isBroken, eventLoop);
+    /// Opens a stream to the leader.
+    void openWithLease(long group, NodeStatus now, Runnable onEviction) {
+        lease = new HeldLease(this, call, now, onEviction);
+        call.open(now.hasLockTerms());
+        sendOneWay(Op.HELLO, out -> out.int64(group));
+        if (now.hasLockTerms()) {
+            lease.beginInterval(now);
+        }
+    }
+
+    HeldLease lease() {
+        return Objects.requireNonNull(lease);
+    }
+
+    /// Continues the stream on a new connection, if the last one has failed.
+    void keepConnected() {
+        if (!call.isConnected()) {
+            call.reconnect(false);
+        }
     }
 
     boolean isTo(Member member) {
@@ -106,19 +116,7 @@ final class LinkStream implements ClientResponseObserver<byte[], byte[]> {
     }
 
     Tenure tenure() {
-        return new Tenure(term, lease, confirmed);
-    }
-
-    /// @param revision a revision that this node has applied
-    /// @param isFirst whether this is the stream's first request, so that the lease cannot have
-    ///   expired yet
-    void renewLease(long revision, boolean isFirst) {
-        if (isFirst) {
-            confirmed = revision;
-        }
-        var _ =
-                ping(Op.LEASE, out -> out.int64(lease.high()).int64(lease.low()))
-                        .thenRun(() -> confirmed = revision);
+        return new Tenure(term, lease().id, lease().confirmed());
     }
 
     /// Sends a request whose response counts for [#isLively].
@@ -152,14 +150,15 @@ final class LinkStream implements ClientResponseObserver<byte[], byte[]> {
     private void send(long number, Op op, Consumer<ByteSink> content) {
         var message = new ByteSink(64).varint(number).int8(op.letter);
         content.accept(message);
-        if (requests != null && !isBroken) {
-            requests.add(message.toByteArray());
+        if (!isBroken) {
+            call.send(message.toByteArray());
         }
     }
 
-    /// Sends a request, and waits for the response until the stream breaks.
+    /// Sends a request, and waits for the response while the other node lives.
     Response call(Op op, Consumer<ByteSink> content) {
-        return call(op, content, 0);
+        var answer = callAsync(op, content, 0);
+        return lease == null ? await(answer) : awaitLeader(answer);
     }
 
     /// @param millis the timeout; 0 waits until the stream breaks
@@ -189,28 +188,47 @@ final class LinkStream implements ClientResponseObserver<byte[], byte[]> {
     }
 
     static Response await(CompletableFuture<Response> awaited) {
-        try {
-            return checked(awaited.get());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw StatementErrors.terminated();
-        } catch (ExecutionException e) {
-            throw new LostException();
-        }
+        var _ = ClusterWait.withoutDeadline(WaitEvent.MEMBER_REPLY).untilDone(awaited);
+        return result(awaited);
     }
 
-    /// Like [#await(CompletableFuture)], but returns null if no response comes in time.
+    /// Waits for the leader's response. Returns null if none comes in time.
     static @Nullable Response await(CompletableFuture<Response> awaited, long millis) {
-        try {
-            return checked(awaited.get(millis, TimeUnit.MILLISECONDS));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw StatementErrors.terminated();
-        } catch (ExecutionException e) {
-            throw new LostException();
-        } catch (TimeoutException _) {
-            return null;
+        var wait = ClusterWait.of(WaitEvent.LEADER_REPLY, Duration.ofMillis(millis));
+        return wait.untilDone(awaited) ? result(awaited) : null;
+    }
+
+    /// Waits for as long as the leader renews the lease, and otherwise fails with 57P03.
+    Response awaitLeader(CompletableFuture<Response> awaited) {
+        var _ = ClusterWait.withoutDeadline(WaitEvent.LEADER_REPLY).untilDone(awaited);
+        if (awaited.isCompletedExceptionally() && lease().isLeaderDead()) {
+            throw StatementErrors.noLeader().withDetail("The leader does not answer this node.");
         }
+        return result(awaited);
+    }
+
+    /// Waits a limited time for a release or a cancellation, which no interrupt may skip. A silent
+    /// leader gets the message later, or frees all locks of this stream.
+    void awaitCleanup(CompletableFuture<?> done) {
+        Interrupts.hold(() -> {
+            var end = Deadline.in(CLEANUP);
+            try {
+                while (!done.isDone() && !end.hasPassed() && !lease().isLeaderSilent()) {
+                    var _ =
+                            ClusterWait.of(WaitEvent.LEADER_REPLY, LockLease.RENEWAL)
+                                    .untilDone(done);
+                }
+            } catch (SqlException _) {
+                // The thread was interrupted, and its session ends.
+            }
+        });
+    }
+
+    private static Response result(CompletableFuture<Response> done) {
+        if (done.isCompletedExceptionally()) {
+            throw new LostException();
+        }
+        return checked(done.resultNow());
     }
 
     /// Stops expecting the response to a request.
@@ -235,8 +253,7 @@ final class LinkStream implements ClientResponseObserver<byte[], byte[]> {
         return hint.isEmpty() ? detailed : detailed.withHint(hint);
     }
 
-    @Override
-    public void onNext(byte[] message) {
+    private void receive(byte[] message) {
         var in = new ByteSource(message);
         var awaited = open.remove(in.varint());
         var code = ResponseCode.of(in.int8());
@@ -247,41 +264,35 @@ final class LinkStream implements ClientResponseObserver<byte[], byte[]> {
         }
     }
 
-    @Override
-    public void onError(Throwable t) {
-        markBroken();
-    }
-
-    @Override
-    public void onCompleted() {
-        markBroken();
-    }
-
     private void markBroken() {
         isBroken = true;
         open.values().forEach(awaited -> awaited.completeExceptionally(new LostException()));
     }
 
-    /// Stops using the stream after a change of leader, and closes it later. The former leader may
-    /// not know of the change yet, and would revoke the lease if the stream ended at once; the
-    /// locks could then not be reclaimed. Any thread.
+    /// Stops using the stream, and closes it later. A former leader of release 0.4 that does not
+    /// know of its successor would revoke the lease if the stream ended at once. Any thread.
     void retire() {
-        markBroken();
-        CompletableFuture.delayedExecutor(RETIREMENT_SECONDS, TimeUnit.SECONDS)
-                .execute(this::close);
+        closeIn(RETIREMENT_MILLIS, false);
     }
 
-    /// Closes the stream at once. Any thread.
-    void close() {
+    /// Gives up all locks. The leader learns of that after this node has ended their sessions.
+    void surrender() {
+        lease().lease.giveUp();
+        closeIn(SURRENDER_MILLIS, true);
+    }
+
+    private void closeIn(long millis, boolean freesLocks) {
         markBroken();
-        try {
-            eventLoop.execute(() -> {
-                if (call != null) {
-                    call.cancel("another member leads", null);
-                }
-            });
-        } catch (RejectedExecutionException _) {
-            // The node has stopped since the stream was retired, and its channels are closed.
+        CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS)
+                .execute(() -> call.close(freesLocks));
+    }
+
+    /// Closes the stream at once, and gives up all locks. Any thread.
+    void close() {
+        if (lease != null) {
+            lease.lease.giveUp();
         }
+        markBroken();
+        call.close(true);
     }
 }

@@ -62,7 +62,7 @@ final class LockCache {
                                             .int8(request.mode())
                                             .raw(request.key().bytes()));
         }
-        var in = LinkStream.await(answer).in();
+        var in = stream.awaitLeader(answer).in();
         if (!in.flag()) {
             return false;
         }

@@ -52,6 +52,10 @@ final class ProxyLockOwner {
         this.locks = locks;
     }
 
+    LeaderLocks.@Nullable Owner owner() {
+        return owner;
+    }
+
     synchronized void describe(long believedTerm, int processId) {
         term = believedTerm;
         session = processId;
@@ -203,7 +207,10 @@ final class ProxyLockOwner {
 
     /// @param isApplied whether this node is known to have applied the owner's commit
     void release(boolean isApplied) {
-        isOver = true;
+        synchronized (this) {
+            // An abandoned request may be about to create the owner.
+            isOver = true;
+        }
         stopWatching.run();
         var current = owner;
         if (current != null && isApplied) {

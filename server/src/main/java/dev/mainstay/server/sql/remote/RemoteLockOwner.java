@@ -3,9 +3,11 @@ package dev.mainstay.server.sql.remote;
 import dev.mainstay.server.sql.remote.LeaderLink.LocalStore;
 import dev.mainstay.server.sql.remote.LeaderLink.NodeStatus;
 import dev.mainstay.server.sql.remote.LinkProtocol.Op;
+import dev.mainstay.sql.error.ClusterWait;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.StatementErrors;
+import dev.mainstay.sql.error.WaitEvent;
 import dev.mainstay.sql.txn.lock.LockBatch;
+import dev.mainstay.sql.txn.lock.LockLease;
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.LockStatus;
@@ -20,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -32,17 +35,21 @@ import org.jspecify.annotations.Nullable;
 /// While the cluster is being upgraded the leader may be of an older build. It then gets only the
 /// messages that it knows: it answers no release, and locks cannot be reclaimed from it.
 final class RemoteLockOwner implements LockOwner {
-    /// How long a release waits for its response. If the stream is lost, the lease frees the locks.
-    private static final long RELEASE_MILLIS = 2_000;
-
     private final LinkStream stream;
     private final LocalStore store;
+    private final LagRefusal refusal;
     private final long number;
     private final int session;
     private final boolean isLeaderNew;
     private final boolean sendsDeadlockTimeout;
 
     private final boolean combinesRequests;
+
+    /// Completes when the leader has answered the requests that the session has given up. The
+    /// leader may grant such a request late, so later requests and reductions must follow it.
+    private CompletableFuture<?> abandoned = CompletableFuture.completedFuture(true);
+
+    private boolean mustCatchUp;
 
     private long deadlockMillis = DEFAULT_DEADLOCK_MILLIS;
 
@@ -85,7 +92,14 @@ final class RemoteLockOwner implements LockOwner {
 
     private volatile boolean isLost;
 
-    RemoteLockOwner(LinkStream stream, int session, NodeStatus status, LocalStore store) {
+    RemoteLockOwner(
+            LinkStream stream,
+            int session,
+            NodeStatus status,
+            LocalStore store,
+            LagRefusal refusal) {
+        this.refusal = refusal;
+        this.mustCatchUp = status.isSlow();
         this.stream = stream;
         this.session = session;
         this.isLeaderNew = status.hasLockTerms();
@@ -142,6 +156,31 @@ final class RemoteLockOwner implements LockOwner {
     }
 
     @Override
+    public LockLease lease() {
+        return isLeaderNew ? stream.lease().lease : new LockLease(System::nanoTime, () -> true);
+    }
+
+    @Override
+    public void confirm() {
+        if (isLeaderNew) {
+            var _ = stream.awaitLeader(stream.lease().renew());
+        }
+    }
+
+    /// Waits until a request may be sent. A lagging node must not win a row or an advisory lock
+    /// that it cannot use at once.
+    private void admit(LockRequest request) {
+        var _ = ClusterWait.withoutDeadline(WaitEvent.LEADER_REPLY).untilDone(abandoned);
+        if (!request.isTable()) {
+            refusal.check();
+            if (mustCatchUp) {
+                mustCatchUp = false;
+                store.catchUp();
+            }
+        }
+    }
+
+    @Override
     public void setDeadlockTimeout(long millis) {
         deadlockMillis = millis;
     }
@@ -149,6 +188,7 @@ final class RemoteLockOwner implements LockOwner {
     @Override
     public boolean takeCached(LockRequest request) {
         try {
+            admit(request);
             return combinesRequests && stream.cache.take(this, request, store::awaitRevision);
         } catch (LostException e) {
             isLost = true;
@@ -197,18 +237,15 @@ final class RemoteLockOwner implements LockOwner {
         return taken;
     }
 
-    /// The leader waits for no lock here, so its silence means that this node is cut off.
     @Override
     public LockBatch.Reply takeBatch(LockBatch batch) {
         if (!combinesRequests) {
             return LockBatch.Reply.NONE;
         }
+        batch.requests().forEach(this::admit);
         prepare(true);
         var answer = begin(Op.TAKE_BATCH, out -> RemoteLockBatch.write(batch, out));
-        var response = LinkStream.await(answer, store.timeout().toMillis());
-        if (response == null) {
-            throw StatementErrors.noLeader().withDetail("The leader does not answer this node.");
-        }
+        var response = await(answer);
         isGuarded = commitId != 0;
         store.awaitIndex(response.in().int64());
         return RemoteLockBatch.readReply(response.in());
@@ -227,6 +264,7 @@ final class RemoteLockOwner implements LockOwner {
     }
 
     private Sent send(LockRequest request, Op op, Consumer<ByteSink> fields) {
+        admit(request);
         prepare(LockRequest.isRow(request.key()));
         return new Sent(request, begin(op, fields), commitId != 0);
     }
@@ -272,15 +310,26 @@ final class RemoteLockOwner implements LockOwner {
         if (inFlight.isEmpty()) {
             return;
         }
-        cancel();
-        while (!inFlight.isEmpty()) {
-            try {
-                revision(inFlight.remove());
-            } catch (LostException | SqlException _) {
-                // The lock was not free.
-            }
-        }
+        var answers = inFlight.stream().map(Sent::answer).toArray(CompletableFuture<?>[]::new);
+        inFlight.clear();
+        abandon(CompletableFuture.allOf(answers));
+    }
+
+    /// Cancels requests whose responses the session no longer waits for.
+    private void abandon(CompletableFuture<?> answers) {
+        afterAbandoned(this::cancel);
+        abandoned = CompletableFuture.allOf(abandoned, answers);
         resume();
+        stream.awaitCleanup(abandoned);
+    }
+
+    private void afterAbandoned(Runnable sending) {
+        abandoned =
+                abandoned.whenComplete((_, _) -> {
+                    if (!isLost) {
+                        sending.run();
+                    }
+                });
     }
 
     @Override
@@ -298,7 +347,7 @@ final class RemoteLockOwner implements LockOwner {
 
     @Override
     public void reduce(Map<Key, Integer> kept) {
-        reduce(kept, this::confirm);
+        reduce(kept, this::deliver);
     }
 
     @Override
@@ -312,6 +361,12 @@ final class RemoteLockOwner implements LockOwner {
             if (!isOpen) {
                 return;
             }
+        }
+        if (isLeaderNew && !abandoned.isDone()) {
+            for (var piece : LinkProtocol.encodeLocks(kept)) {
+                afterAbandoned(() -> sendOneWay(Op.REDUCE, out -> out.raw(piece)));
+            }
+            return;
         }
         if (isLeaderNew) {
             LinkProtocol.encodeLocks(kept)
@@ -389,9 +444,7 @@ final class RemoteLockOwner implements LockOwner {
 
     @Override
     public void resume() {
-        if (!isLost) {
-            sendOneWay(Op.RESUME, _ -> {});
-        }
+        afterAbandoned(() -> sendOneWay(Op.RESUME, _ -> {}));
     }
 
     @Override
@@ -415,7 +468,7 @@ final class RemoteLockOwner implements LockOwner {
             isAwaited &= !isCommitted;
         }
         if (isAwaited) {
-            confirm(Op.RELEASE, _ -> {});
+            deliver(Op.RELEASE, _ -> {});
         } else {
             sendOneWay(Op.RELEASE, _ -> {});
         }
@@ -446,22 +499,24 @@ final class RemoteLockOwner implements LockOwner {
     }
 
     /// Sends a request that cannot fail, and waits until the leader has done it or is unreachable.
-    private void confirm(Op op, Consumer<ByteSink> fields) {
+    private void deliver(Op op, Consumer<ByteSink> fields) {
         var _ = isDone(begin(op, fields));
     }
 
-    private static boolean isDone(CompletableFuture<LinkStream.Response> release) {
-        try {
-            return LinkStream.await(release, RELEASE_MILLIS) != null;
-        } catch (LostException | SqlException _) {
-            // The message arrives later, or the leader frees all locks of this link.
-            return false;
-        }
+    private boolean isDone(CompletableFuture<LinkStream.Response> release) {
+        stream.awaitCleanup(release);
+        return release.state() == Future.State.SUCCESS
+                && release.resultNow().code() == LinkProtocol.ResponseCode.DONE;
     }
 
     private LinkStream.Response await(CompletableFuture<LinkStream.Response> answer) {
         try {
-            return LinkStream.await(answer);
+            return stream.awaitLeader(answer);
+        } catch (SqlException e) {
+            if (!answer.isDone()) {
+                abandon(answer);
+            }
+            throw e;
         } catch (LostException e) {
             isLost = true;
             throw e;

@@ -7,22 +7,22 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.memory.Containment;
 import dev.mainstay.sql.memory.SqlThreads;
 import dev.mainstay.sql.txn.lock.LockOwner.LostException;
+import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
 import dev.mainstay.statemachine.mvcc.Key;
 import io.grpc.Status;
-import io.grpc.stub.ServerCallStreamObserver;
-import io.grpc.stub.StreamObserver;
 import java.util.EnumSet;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,17 +30,13 @@ import org.slf4j.LoggerFactory;
 /// lock is free for the next request. The event loop handles the usual requests itself, unless an
 /// earlier one is still with the stream's thread. Requests that may wait run on threads of their
 /// own.
-final class RemoteNode implements StreamObserver<byte[]> {
+final class RemoteNode {
 
     private static final Logger LOG = LoggerFactory.getLogger(RemoteNode.class);
     private static final byte[] END = {};
 
     /// Stands for a response that is sent later.
     static final byte[] DEFERRED = {};
-
-    /// A node that is silent for this many seconds loses its locks. Seconds are counted one by one,
-    /// so that a pause of this process counts as one second at most.
-    private static final int LEASE_SECONDS = 5;
 
     /// The requests that never wait, as long as the lock table is small.
     private static final Set<Op> PROMPT =
@@ -54,7 +50,6 @@ final class RemoteNode implements StreamObserver<byte[]> {
 
     private final long group;
     private final Service service;
-    private final ServerCallStreamObserver<byte[]> stream;
     private final OutgoingMessages responses;
     private final Executor eventLoop;
     private final LinkedBlockingQueue<byte[]> messages = new LinkedBlockingQueue<>();
@@ -65,55 +60,69 @@ final class RemoteNode implements StreamObserver<byte[]> {
     /// Held by the event loop while it handles a request, and for good once the locks are revoked.
     private final Semaphore serving = new Semaphore(1);
 
-    /// Whether the event loop has handled a request since the stream's thread last looked.
-    private final AtomicBoolean wasHeard = new AtomicBoolean();
-
     private final RemoteNodeLocks locks;
 
     private final RemoteNodeViews views;
 
-    /// Event loop only.
-    private boolean isOver;
+    /// The streams that a new call may continue.
+    private final Map<TxnId, RemoteNode> byLease;
+
+    /// Null until the other node asks for a lease. Volatile: written by the event loop.
+    private volatile @Nullable GrantedLease lease;
+
+    /// Event loop only, like the next two.
+    private IncomingCall call;
+
+    private long attempt;
+    private long received;
 
     RemoteNode(
             long group,
             Service service,
             RemoteNodeViews views,
-            ServerCallStreamObserver<byte[]> stream,
+            IncomingCall call,
+            Map<TxnId, RemoteNode> byLease,
             Executor eventLoop) {
         this.group = group;
         this.service = service;
         locks = new RemoteNodeLocks(service, this::recall);
         this.views = views;
-        this.stream = stream;
+        this.call = call;
+        this.byLease = byLease;
         this.eventLoop = eventLoop;
-        this.responses =
-                new OutgoingMessages(stream, () -> isOver || stream.isCancelled(), eventLoop);
+        responses = new OutgoingMessages(eventLoop);
+        responses.attach(call::send);
         Thread.ofVirtual().name("sql-remote-node").start(this::run);
     }
 
-    @Override
-    public void onNext(byte[] message) {
-        if (unhandled.get() > 0 || !isPrompt(message) || !serving.tryAcquire()) {
+    /// Handles the stream's message with this number, unless an earlier call has delivered it.
+    void receive(long number, byte[] message) {
+        assert number <= received : "message " + number + " arrives before " + received;
+        if (number < received) {
+            return;
+        }
+        received++;
+        if (!isPrompt(message) || !serving.tryAcquire()) {
             enqueue(message);
             return;
         }
         try {
-            wasHeard.set(true);
             read(new ByteSource(message));
         } catch (RuntimeException e) {
             refuse(e);
-            enqueue(END);
         } finally {
             serving.release();
         }
     }
 
+    /// A renewal overtakes other requests, so that a slow request costs nobody a lease.
     private boolean isPrompt(byte[] message) {
         try {
             var in = new ByteSource(message);
             var _ = in.varint();
-            return PROMPT.contains(Op.of(in.int8())) && service.locks().isPrompt();
+            var op = Op.of(in.int8());
+            return op == Op.LEASE
+                    || (unhandled.get() == 0 && PROMPT.contains(op) && service.locks().isPrompt());
         } catch (RuntimeException _) {
             // The stream's thread reports it.
             return false;
@@ -127,35 +136,49 @@ final class RemoteNode implements StreamObserver<byte[]> {
 
     private void refuse(RuntimeException cause) {
         LOG.warn("another node asked for something that is not understood here", cause);
-        eventLoop.execute(() -> end(Status.INVALID_ARGUMENT));
+        end(Status.INVALID_ARGUMENT);
     }
 
-    @Override
-    public void onError(Throwable t) {
-        enqueue(END);
-    }
-
-    @Override
-    public void onCompleted() {
-        enqueue(END);
-        end(Status.OK);
-    }
-
-    private void end(Status how) {
-        if (isOver || stream.isCancelled()) {
-            return;
+    /// Continues the stream on another call. Returns false if it is too late for that call.
+    boolean reconnect(IncomingCall next, Reconnect where) {
+        var granted = lease;
+        if (granted == null || !granted.canReconnect() || where.attempt() <= attempt) {
+            return false;
         }
-        isOver = true;
-        if (how.isOk()) {
-            stream.onCompleted();
-        } else {
-            stream.onError(how.asRuntimeException());
+        responses.acknowledge(where.firstResponse());
+        if (where.firstRequest() > received || where.firstResponse() != responses.firstKept()) {
+            return false;
+        }
+        call.end(Status.ABORTED);
+        call = next;
+        attempt = where.attempt();
+        granted.setConnected(true);
+        responses.attach(next::send);
+        return true;
+    }
+
+    void disconnect(IncomingCall failed) {
+        var granted = lease;
+        if (granted == null || !granted.canReconnect()) {
+            end(Status.CANCELLED);
+        } else if (failed.equals(call)) {
+            granted.setConnected(false);
+        }
+    }
+
+    /// Ends the stream, and has its locks revoked. Any thread.
+    void end(Status how) {
+        enqueue(END);
+        try {
+            eventLoop.execute(() -> call.end(how));
+        } catch (RejectedExecutionException _) {
+            // This node has stopped, and its port is closed.
         }
     }
 
     private void run() {
         try {
-            for (var next = next(); next.length > 0; next = next()) {
+            for (var next = messages.take(); next.length > 0; next = messages.take()) {
                 read(new ByteSource(next));
                 unhandled.decrementAndGet();
             }
@@ -165,23 +188,46 @@ final class RemoteNode implements StreamObserver<byte[]> {
             refuse(e);
         }
         serving.acquireUninterruptibly();
+        var granted = lease;
+        if (granted != null) {
+            granted.end();
+            byLease.remove(granted.id);
+        }
         views.closeAll();
-        locks.revoke();
+        locks.revoke(granted == null ? null : granted.id);
     }
 
-    private byte[] next() throws InterruptedException {
-        for (int silent = 0; silent < LEASE_SECONDS || !locks.hasLease(); silent++) {
-            var next = messages.poll(1, TimeUnit.SECONDS);
-            if (next != null) {
-                return next;
-            }
-            silent = wasHeard.getAndSet(false) ? -1 : silent;
+    private byte[] renewLease(long number, ByteSource in) {
+        var id = new TxnId(in.int64(), in.int64());
+        var request = LeaseRenewal.read(in);
+        boolean isKept = Objects.requireNonNullElseGet(lease, () -> beginLease(id)).renew(request);
+        if (request == null) {
+            return new byte[] {1};
         }
-        LOG.warn(
-                "another node has been silent for {} s: its sessions lose their locks",
-                LEASE_SECONDS);
-        eventLoop.execute(() -> end(Status.DEADLINE_EXCEEDED));
-        return END;
+        responses.setKeeping(true);
+        responses.acknowledge(request.received());
+        long got = received;
+        long revision = service.log().revision();
+        var _ =
+                service.locks()
+                        .confirmTerm(request.term())
+                        .thenApply(leads ->
+                                new LeaseRenewal.Reply(leads && isKept, !isKept, got, revision))
+                        .thenAccept(reply -> respond(number, reply::encode));
+        return DEFERRED;
+    }
+
+    private GrantedLease beginLease(TxnId id) {
+        var granted = new GrantedLease(id, service.log(), locks);
+        lease = granted;
+        byLease.put(id, this);
+        Thread.ofVirtual()
+                .name("sql-lock-lease")
+                .start(() -> {
+                    granted.awaitEnd();
+                    end(Status.DEADLINE_EXCEEDED);
+                });
+        return granted;
     }
 
     private void read(ByteSource in) {
@@ -210,21 +256,14 @@ final class RemoteNode implements StreamObserver<byte[]> {
                 var question = in.raw(in.remaining());
                 contained(number, () -> service.sessions().apply(question));
             }
-            case LEASE -> respond(number, () -> locks.renewLease(in));
+            case LEASE -> respond(number, () -> renewLease(number, in));
             case CACHE -> respond(number, () -> locks.grantToCache(in));
             case RETURN -> respond(number, () -> locks.takeBack(in));
             case TAKE_BATCH -> serve(number, locks.readBatch(in));
             case READ_INDEX -> sendReadIndex(number);
             case BLOCKERS -> respond(number, () -> blockers((int) in.int64()));
-            case RECOVER -> {
-                long term = in.int64();
-                later(
-                        number,
-                        () -> {
-                            service.recovery().accept(term);
-                            return new byte[] {1};
-                        });
-            }
+            case RECOVER -> later(number, () -> new byte[] {RecoveryRequests.answer(in, service)});
+            case RECONNECT -> throw new IllegalArgumentException("the stream has begun already");
             case OPEN,
                     OPEN_WRITER,
                     RELEASE_COMMITTED,

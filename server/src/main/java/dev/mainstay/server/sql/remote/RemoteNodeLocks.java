@@ -11,6 +11,7 @@ import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -39,22 +40,27 @@ final class RemoteNodeLocks {
     /// Null until the other node asks for a lock to cache.
     private CachedLocks.@Nullable Cache cache;
 
-    /// Null until the other node renews its lease, which an older build never does.
-    private @Nullable TxnId lease;
-
     /// @param recall asks the other node to return the cached locks of a table
     RemoteNodeLocks(Service service, Consumer<Key> recall) {
         this.recall = recall;
         this.service = service;
     }
 
-    boolean hasLease() {
-        return lease != null;
+    /// Whether the node has an owner in the current term. Any thread.
+    boolean hasOwners() {
+        return owners().stream().anyMatch(owner -> !owner.isLost());
     }
 
-    byte[] renewLease(ByteSource in) {
-        lease = new TxnId(in.int64(), in.int64());
-        return DONE;
+    /// See [LeaderLocks#delaysOthers]. Any thread.
+    boolean delaysOthers(boolean isBehind) {
+        return hasOwners() && service.locks().delaysOthers(owners(), isBehind);
+    }
+
+    private List<LeaderLocks.Owner> owners() {
+        return proxies.values().stream()
+                .map(ProxyLockOwner::owner)
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     /// Handles [Op#CACHE].
@@ -153,6 +159,7 @@ final class RemoteNodeLocks {
             case RESUME -> owner.resume();
             case RELEASE -> release(name, owner, false);
             case HELLO,
+                    RECONNECT,
                     RELEASE_COMMITTED,
                     LEASE,
                     CACHE,
@@ -240,7 +247,7 @@ final class RemoteNodeLocks {
     }
 
     /// Revokes all locks of the other node, which is gone or silent.
-    void revoke() {
+    void revoke(@Nullable TxnId lease) {
         proxies.values().forEach(ProxyLockOwner::cancel);
         var owners = new ArrayList<LeaderLocks.Owner>();
         proxies.values().stream()

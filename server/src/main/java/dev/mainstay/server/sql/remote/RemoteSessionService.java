@@ -1,6 +1,7 @@
 package dev.mainstay.server.sql.remote;
 
 import dev.mainstay.sql.txn.owner.LeaderLocks;
+import dev.mainstay.sql.txn.owner.LocalLockOwners;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import io.grpc.ServerServiceDefinition;
@@ -8,12 +9,14 @@ import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -29,9 +32,9 @@ public final class RemoteSessionService {
     /// @param progress this member's progress
     /// @param sessions answers an encoded `MemberRequest`
     /// @param exported finds a snapshot that a local transaction has exported
-    /// @param recovery reclaims this node's locks from the leader of a term
+    /// @param awaitLeader waits briefly for the leader of a term, and returns whether it is known
     public record Service(
-            LeaderLocks locks,
+            LocalLockOwners owners,
             UnaryOperator<byte[]> sequences,
             Runnable commitAwaited,
             LocalLog log,
@@ -39,9 +42,15 @@ public final class RemoteSessionService {
             UnaryOperator<byte[]> sessions,
             Supplier<ReadView> views,
             Function<String, @Nullable ReadView> exported,
-            LongConsumer recovery) {}
+            LongPredicate awaitLeader) {
 
-    /// What the locks of other nodes need of this node's log. No method blocks.
+        LeaderLocks locks() {
+            return owners.locks();
+        }
+    }
+
+    /// What the locks of other nodes need of this node's log and its members. Only [#hasExited]
+    /// blocks.
     public interface LocalLog {
         /// Returns the newest revision applied here.
         long revision();
@@ -58,11 +67,18 @@ public final class RemoteSessionService {
         /// Runs an action, on any thread, once this node has applied a successful commit with this
         /// id. The action must not block, and may run twice. Returns how to end the wait.
         Runnable whenCommitted(TxnId id, Runnable action);
+
+        /// Returns whether the member with this name is clearly slower than a majority.
+        boolean isSlow(String member);
+
+        /// Returns whether the process of a member whose connection has closed is gone.
+        boolean hasExited(String member);
     }
 
     private final long group;
     private final Executor eventLoop;
     private final Set<RemoteNodeViews> views = ConcurrentHashMap.newKeySet();
+    private final Map<TxnId, RemoteNode> byLease = new ConcurrentHashMap<>();
 
     /// Volatile: set once, when SQL has started.
     private volatile @Nullable Service service;
@@ -98,31 +114,17 @@ public final class RemoteSessionService {
         var stream = (ServerCallStreamObserver<byte[]>) answers;
         // Without a handler, a cancelled stream would throw at the next response.
         stream.setOnCancelHandler(() -> {});
-        var present = service;
-        if (present == null) {
-            stream.onError(Status.UNAVAILABLE.withDescription("starts").asRuntimeException());
-            return new Ended();
+        var call = new IncomingCall(stream, this::newStream, byLease);
+        if (service == null) {
+            call.end(Status.UNAVAILABLE.withDescription("starts"));
         }
-        var opened = new RemoteNodeViews(present.views(), present.exported(), views::remove);
-        views.add(opened);
-        return new RemoteNode(group, present, opened, stream, eventLoop);
+        return call;
     }
 
-    private static final class Ended implements StreamObserver<byte[]> {
-
-        @Override
-        public void onNext(byte[] value) {
-            // The client already has its error.
-        }
-
-        @Override
-        public void onError(Throwable t) {
-            // The client already has its error.
-        }
-
-        @Override
-        public void onCompleted() {
-            // The client already has its error.
-        }
+    private RemoteNode newStream(IncomingCall call) {
+        var present = Objects.requireNonNull(service);
+        var opened = new RemoteNodeViews(present.views(), present.exported(), views::remove);
+        views.add(opened);
+        return new RemoteNode(group, present, opened, call, byLease, eventLoop);
     }
 }

@@ -41,8 +41,16 @@ final class RemoteView implements ReadView {
     /// Opens the leader's newest state. Throws [LostException] if the leader does not answer.
     static RemoteView newest(LinkStream stream) {
         long name = stream.newNumber();
-        var in = stream.call(Op.VIEW, out -> out.int8(RemoteNodeViews.OPEN).varint(name)).in();
-        return new RemoteView(stream, name, in, RemoteView::deposed);
+        var asked =
+                stream.callAsync(Op.VIEW, out -> out.int8(RemoteNodeViews.OPEN).varint(name), 0);
+        try {
+            return new RemoteView(
+                    stream, name, stream.awaitLeader(asked).in(), RemoteView::deposed);
+        } catch (RuntimeException e) {
+            // The leader may still open the view.
+            var _ = asked.thenRun(() -> close(stream, name));
+            throw e;
+        }
     }
 
     /// Opens an exported snapshot. Throws [LostException] if the other node has none of this name,

@@ -6,18 +6,21 @@ import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.txn.store.TransactionStatus;
 import dev.mainstay.statemachine.command.TxnId;
+import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
@@ -31,6 +34,15 @@ final class LinkedNodes implements LeaderLink.LocalStore, RemoteSessionService.L
     final TransactionManager leader = first.newTransactionManager();
     final TransactionManager follower = second.newTransactionManager();
     final LeaderLink link;
+    final FaultyNetwork network = new FaultyNetwork();
+    final AtomicInteger catchUps = new AtomicInteger();
+
+    /// Volatile, like the next field: written by the test.
+    volatile boolean isFollowerSlow;
+
+    volatile boolean hasFollowerExited;
+
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
 
     private final ExecutorService leaderLoop = Executors.newSingleThreadExecutor();
     private final ExecutorService followerLoop = Executors.newSingleThreadExecutor();
@@ -41,7 +53,7 @@ final class LinkedNodes implements LeaderLink.LocalStore, RemoteSessionService.L
         var remoteSessions = new RemoteSessionService(7, leaderLoop);
         remoteSessions.open(
                 new RemoteSessionService.Service(
-                        leader.locks(),
+                        leader.lockOwners(),
                         question -> question,
                         () -> {},
                         this,
@@ -49,7 +61,7 @@ final class LinkedNodes implements LeaderLink.LocalStore, RemoteSessionService.L
                         question -> question,
                         first::open,
                         leader::exported,
-                        _ -> {}));
+                        _ -> true));
         var name = InProcessServerBuilder.generateName();
         try {
             server =
@@ -62,9 +74,20 @@ final class LinkedNodes implements LeaderLink.LocalStore, RemoteSessionService.L
             throw new UncheckedIOException(e);
         }
         channel = InProcessChannelBuilder.forName(name).executor(followerLoop).build();
-        link = new LeaderLink(7, _ -> channel, followerLoop);
-        link.attach(() -> new LeaderLink.NodeStatus(LEADER.id(), first.term(), 0, second::allows));
+        link = new LeaderLink(7, _ -> ClientInterceptors.intercept(channel, network), followerLoop);
+        link.attach(() ->
+                new LeaderLink.NodeStatus(
+                        "n2", LEADER.id(), first.term(), 0, second::allows, true, isFollowerSlow));
         second.setWay(session -> link.newLockOwner(LEADER, session, this));
+    }
+
+    /// Without this, the follower is silent between its requests.
+    void startRenewals() {
+        var _ = timer.scheduleWithFixedDelay(link::followLeader, 0, 5, TimeUnit.MILLISECONDS);
+    }
+
+    void resetConnection() {
+        CompletableFuture.runAsync(network::reset, followerLoop).join();
     }
 
     /// Keeps the follower from sending and receiving, until the returned action runs.
@@ -90,8 +113,18 @@ final class LinkedNodes implements LeaderLink.LocalStore, RemoteSessionService.L
     }
 
     @Override
-    public Duration timeout() {
-        return Duration.ofMinutes(1);
+    public void catchUp() {
+        catchUps.incrementAndGet();
+    }
+
+    @Override
+    public boolean isSlow(String member) {
+        return isFollowerSlow;
+    }
+
+    @Override
+    public boolean hasExited(String member) {
+        return hasFollowerExited;
     }
 
     @Override
@@ -129,6 +162,7 @@ final class LinkedNodes implements LeaderLink.LocalStore, RemoteSessionService.L
     }
 
     void close() throws InterruptedException {
+        timer.close();
         link.close();
         channel.shutdownNow().awaitTermination(1, TimeUnit.MINUTES);
         server.shutdownNow().awaitTermination(1, TimeUnit.MINUTES);

@@ -5,7 +5,9 @@ import dev.mainstay.statemachine.mvcc.Key;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +22,13 @@ final class LockHistory {
     /// The history of a term is dropped when it has more keys than this.
     private static final int KEYS_MAX = 100_000;
 
+    private static final int OTHER_TERMS_MAX = 4;
+
+    /// The grants of this node's other recent terms, for owners that have missed a whole term.
+    private final NavigableMap<Long, Map<Key, Integer>> otherTerms = new TreeMap<>();
+
+    private long term;
+
     /// All modes granted on each key; null once the history is dropped.
     private @Nullable Map<Key, Integer> granted;
 
@@ -28,12 +37,46 @@ final class LockHistory {
     /// @param granted the history of the reserved keys, which outlives that of the term
     private record Reservation(Set<Owner> owners, Map<Key, Integer> granted) {}
 
-    void begin() {
+    void begin(long next) {
+        assert next > term : "term " + next + " begins after " + term;
+        if (granted != null && granted.size() <= KEYS_MAX / OTHER_TERMS_MAX) {
+            remember(term, granted);
+        }
+        otherTerms.remove(next);
+        term = next;
         granted = new HashMap<>();
+    }
+
+    void noteElection(long won) {
+        if (won > term) {
+            remember(won, Map.of());
+        }
+    }
+
+    private void remember(long other, Map<Key, Integer> grants) {
+        otherTerms.put(other, grants);
+        if (otherTerms.size() > OTHER_TERMS_MAX) {
+            otherTerms.pollFirstEntry();
+        }
     }
 
     void forget() {
         granted = null;
+        otherTerms.headMap(term).clear();
+    }
+
+    PastGrants pastGrants(long past, Map<Key, Integer> locks) {
+        var known = past == term ? granted : otherTerms.get(past);
+        if (known == null) {
+            return PastGrants.UNKNOWN;
+        }
+        for (var lock : locks.entrySet()) {
+            if (contains(
+                    known, lock.getKey(), LockRequest.conflicts(lock.getKey(), lock.getValue()))) {
+                return PastGrants.CONFLICTING;
+            }
+        }
+        return PastGrants.NONE;
     }
 
     void add(Key key, int modes) {
@@ -51,7 +94,15 @@ final class LockHistory {
     boolean mayHaveGranted(Key key, int conflicts) {
         var reservation = reservationOf(key);
         var known = reservation == null ? granted : reservation.granted;
-        return known == null || (known.getOrDefault(key, 0) & conflicts) != 0;
+        return known == null || contains(known, key, conflicts);
+    }
+
+    /// A wait for the writers of all tables counts as a grant on each table.
+    private static boolean contains(Map<Key, Integer> grants, Key key, int modes) {
+        var anyTable = LockRequest.anyTableOf(key);
+        int onAll =
+                anyTable == null ? 0 : grants.getOrDefault(anyTable, 0) & 1 << TableLockMode.SHARE;
+        return ((grants.getOrDefault(key, 0) | onAll) & modes) != 0;
     }
 
     private @Nullable Reservation reservationOf(Key key) {

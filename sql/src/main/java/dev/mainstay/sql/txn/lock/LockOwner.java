@@ -25,6 +25,13 @@ public interface LockOwner {
 
     Tenure tenure();
 
+    /// Returns the lease of this owner's node with this leader.
+    LockLease lease();
+
+    /// Proves that no leader has given the locks away before this call, and renews the lease.
+    /// Throws [LostException] if there is no proof now.
+    void confirm();
+
     /// Sets `deadlock_timeout` for later requests; see [DeadlockVictim].
     void setDeadlockTimeout(long millis);
 

@@ -94,6 +94,10 @@ public record LockRequest(Key key, int mode) {
         return key.bytes()[0] == TABLE;
     }
 
+    public boolean isAdvisory() {
+        return key.bytes()[0] == ADVISORY;
+    }
+
     boolean isRow() {
         return isRow(key);
     }

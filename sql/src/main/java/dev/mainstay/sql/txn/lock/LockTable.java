@@ -42,7 +42,7 @@ public final class LockTable {
 
     /// The waiting request of each session, by process id. A session has several owners, but waits
     /// in only one at a time.
-    private final Map<Integer, Waiter> waitingSessions = new HashMap<>();
+    final Map<Integer, Waiter> waitingSessions = new HashMap<>();
 
     private final SpilledOwners spilled;
     private final LockHistory history = new LockHistory();
@@ -63,6 +63,7 @@ public final class LockTable {
         /// The size of `held` after the last spill.
         int unspillable;
 
+        long grantedNanos = System.nanoTime();
         int session;
         @Nullable Waiter waiting;
         private boolean isCancelled;
@@ -179,6 +180,7 @@ public final class LockTable {
     private void grant(LockQueue queue, Owner owner, LockRequest request) {
         owner.held.add(queue);
         queue.add(owner, request.bit());
+        owner.grantedNanos = System.nanoTime();
         history.add(queue.key, request.bit());
     }
 
@@ -406,8 +408,18 @@ public final class LockTable {
             }
             stale.removeIf(owner -> owner.term >= term || owner.term == EVERY_TERM);
             stale.forEach(this::release);
-            history.begin();
+            history.begin(term);
         });
+    }
+
+    /// Notes that this node was elected in a term, in which it may never begin to grant locks.
+    public void noteElection(long term) {
+        change(() -> history.noteElection(term));
+    }
+
+    /// Searches the grants of a term that is over for conflicts with these locks.
+    public PastGrants pastGrants(long term, Map<Key, Integer> locks) {
+        return read(() -> history.pastGrants(term, locks));
     }
 
     public void forgetHistory() {
@@ -430,11 +442,7 @@ public final class LockTable {
             return history.reserve(owner, key);
         }
         int conflicts = LockRequest.conflicts(key, modes);
-        var anyTable = LockRequest.anyTableOf(key);
-        if (history.mayHaveGranted(key, conflicts)
-                || (anyTable != null
-                        && history.mayHaveGranted(
-                                anyTable, conflicts & 1 << TableLockMode.SHARE))) {
+        if (history.mayHaveGranted(key, conflicts)) {
             return false;
         }
         var queue = queues.computeIfAbsent(key, LockQueue::new);

@@ -213,6 +213,18 @@ final class HeldLocks {
                                         && lock.getValue() == 1 << TableLockMode.ACCESS_SHARE);
     }
 
+    /// Whether a row is locked, or a table in a mode that plain reads and writes do not take.
+    boolean hasRowOrDdlLocks() {
+        int weak = (2 << TableLockMode.ROW_EXCLUSIVE) - 1;
+        for (var lock : recent.entrySet()) {
+            boolean isTable = lock.getKey().bytes()[0] == LockRequest.TABLE;
+            if (isTable ? lock.getValue() > weak : LockRequest.isRow(lock.getKey())) {
+                return true;
+            }
+        }
+        return spilled != null;
+    }
+
     /// Adds the table and advisory locks to a list.
     void listInto(List<LockStatus> shown, int session) {
         recent.forEach((key, modes) -> {

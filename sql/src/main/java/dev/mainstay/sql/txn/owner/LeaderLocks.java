@@ -1,12 +1,17 @@
 package dev.mainstay.sql.txn.owner;
 
+import dev.mainstay.sql.error.ClusterWait;
+import dev.mainstay.sql.error.WaitEvent;
 import dev.mainstay.sql.spill.TempDirectory;
+import dev.mainstay.sql.txn.lock.DelayedWaiters;
 import dev.mainstay.sql.txn.lock.EarlyGrants;
 import dev.mainstay.sql.txn.lock.FollowingRequests;
+import dev.mainstay.sql.txn.lock.LockLease;
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.LockStatus;
 import dev.mainstay.sql.txn.lock.LockTable;
+import dev.mainstay.sql.txn.lock.PastGrants;
 import dev.mainstay.sql.txn.lock.QueuedCommit;
 import dev.mainstay.sql.txn.lock.RowPosition;
 import dev.mainstay.sql.txn.lock.TableLockMode;
@@ -16,23 +21,24 @@ import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.support.Deadline;
-import dev.mainstay.support.SessionPolls;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The locks that this node grants while it leads, to its own sessions and to those of other nodes.
@@ -46,27 +52,20 @@ import org.jspecify.annotations.Nullable;
 ///   away: [#revoke].
 /// - A new term begins with a grace period, in which the leader grants nothing and the members
 ///   reclaim the locks of the previous leader. A later reclaim succeeds if the history of the term
-///   shows no conflicting lock.
+///   shows no conflicting lock. [LockTerm] has these rules.
 public final class LeaderLocks {
     private static final long POLL_NANOS = 1_000_000;
 
     /// The polling interval of blocked writers. It is long because all of them poll while the
     /// election needs the processor.
-    private static final long TURN_NANOS = 10_000_000;
+    private static final Duration TURN = Duration.ofMillis(10);
 
     /// A transaction that neither takes nor releases a lock for this long is assumed to wait for
     /// its client.
     private static final Duration STILL = Duration.ofMillis(200);
 
-    /// How long a new leader keeps the history of its locks.
-    private static final Duration HISTORY = Duration.ofMinutes(2);
-
-    /// How long a new leader keeps the rows of loads that it does not know, if a member was late to
-    /// reclaim its locks.
-    private static final Duration LATE_LOADS = Duration.ofSeconds(15);
-
     private final ReplicatedStore store;
-    private final Runnable ownReclaims;
+    private final LocalLockOwners own;
     private final LockTable table;
     private final FollowingRequests following;
     private final DescriptorRenewals renewals;
@@ -79,19 +78,15 @@ public final class LeaderLocks {
     private final AtomicInteger committing = new AtomicInteger();
 
     /// The newest term in which this node has led. Volatile: written under `this`.
-    private volatile Term newest = new Term(0, 0, Deadline.now(), new CountDownLatch(0));
+    private volatile LockTerm newest;
 
-    /// Volatile: written by the thread of a grace period, before that ends.
-    private volatile Deadline lateLoadsEnd = Deadline.now();
+    /// The term of node-local locks.
+    private final LockTerm everyTerm;
+
+    private final AtomicLong electedTerm = new AtomicLong();
 
     /// Volatile: written by the thread that hands the leadership over.
     private volatile HandOver handOver = HandOver.NONE;
-
-    /// A term in which this node leads.
-    ///
-    /// @param previous the term of the previous leader; 0 if unknown
-    /// @param grace opens once the members have reclaimed their locks
-    private record Term(long number, long previous, Deadline historyEnd, CountDownLatch grace) {}
 
     private enum HandOver {
         NONE,
@@ -101,22 +96,24 @@ public final class LeaderLocks {
         SEALED
     }
 
-    /// @param ownReclaims makes the sessions of this node reclaim their locks
+    /// @param own the owners of this node
     /// @param heapLimit the heap bytes of one owner's row locks at which they spill
     LeaderLocks(
             ReplicatedStore store,
             UnaryOperator<RowPosition> locator,
-            Runnable ownReclaims,
+            LocalLockOwners own,
             TempDirectory temp,
             long heapLimit) {
         table = new LockTable(temp, heapLimit);
         following = new FollowingRequests(table, locator);
-        this.ownReclaims = ownReclaims;
+        this.own = own;
+        everyTerm = new LockTerm(LockTable.EVERY_TERM, store);
+        newest = everyTerm;
         this.store = store;
         renewals = new DescriptorRenewals(store);
     }
 
-    private Term enter(long number) {
+    private LockTerm enter(long number) {
         if (newest.number < number) {
             begin(number);
         }
@@ -133,24 +130,13 @@ public final class LeaderLocks {
         }
         table.beginTerm(number);
         renewals.forget();
-        var grace = new CountDownLatch(1);
-        newest = new Term(number, store.termBefore(number), Deadline.in(HISTORY), grace);
-        Thread.ofVirtual()
-                .name("sql-lock-grace")
-                .start(() -> {
-                    try {
-                        if (!store.awaitReclaims(number)) {
-                            lateLoadsEnd = Deadline.in(LATE_LOADS);
-                        }
-                        ownReclaims.run();
-                    } finally {
-                        grace.countDown();
-                    }
-                });
+        var term = new LockTerm(number, store);
+        newest = term;
+        Thread.ofVirtual().name("sql-lock-grace").start(() -> term.runGracePeriod(own));
     }
 
-    /// Begins the grace period as soon as this node leads, and drops the lock history when it is
-    /// old. Must be called often; never blocks.
+    /// Begins the grace period as soon as this node leads, renews its lease, and drops the lock
+    /// history when it is old. Must be called often; never blocks.
     void followTerm() {
         long number = store.term();
         if (newest.number < number) {
@@ -158,6 +144,31 @@ public final class LeaderLocks {
         } else if (newest.historyEnd.hasPassed()) {
             forgetHistory();
         }
+        if (number != 0) {
+            newest.renewLease();
+            return;
+        }
+        long elected = store.lockPeers().electedTerm();
+        if (electedTerm.getAndSet(elected) < elected) {
+            table.noteElection(elected);
+        }
+    }
+
+    /// Tells a later leader whether this node has granted a conflicting lock in `term`.
+    public PastGrants pastGrants(long term, Map<Key, Integer> locks) {
+        boolean mayGrant = store.term() == term || store.lockPeers().electedTerm() == term;
+        return mayGrant ? PastGrants.UNKNOWN : table.pastGrants(term, locks);
+    }
+
+    /// See [LockPeers#confirmTerm].
+    public CompletableFuture<Boolean> confirmTerm(long term) {
+        return store.lockPeers().confirmTerm(term);
+    }
+
+    /// See [DelayedWaiters#exist].
+    public boolean delaysOthers(Collection<Owner> ofNode, boolean isBehind) {
+        var slow = ofNode.stream().map(one -> one.owner).collect(Collectors.toSet());
+        return DelayedWaiters.exist(table, slow, isBehind);
     }
 
     private synchronized void forgetHistory() {
@@ -218,8 +229,7 @@ public final class LeaderLocks {
 
     /// Creates an owner of node-local locks, which do not depend on who leads.
     public LockOwner openOnNode(int session) {
-        var always = new Term(LockTable.EVERY_TERM, 0, Deadline.now(), new CountDownLatch(0));
-        return new Owner(always, session, false);
+        return new Owner(everyTerm, session, false);
     }
 
     /// Creates an owner for a session of another node. Throws [LockOwner.LostException] if this
@@ -252,7 +262,7 @@ public final class LeaderLocks {
 
     /// Whether a member that has missed the grace period may still announce its loads.
     public boolean awaitsLateLoads() {
-        return !lateLoadsEnd.hasPassed();
+        return newest.awaitsLateLoads();
     }
 
     /// Whether a thread that must not block may take free locks and release applied ones now.
@@ -299,7 +309,7 @@ public final class LeaderLocks {
     /// An owner in this node's lock table.
     public final class Owner implements LockOwner {
         private final LockTable.Owner owner;
-        private final Term term;
+        private final LockTerm term;
         private final boolean isForeign;
 
         /// The ids under which another node may commit with these locks.
@@ -310,7 +320,7 @@ public final class LeaderLocks {
         /// Volatile: another node's requests are served by several threads.
         private volatile boolean isWriting;
 
-        private Owner(Term term, int session, boolean isForeign) {
+        private Owner(LockTerm term, int session, boolean isForeign) {
             this.owner = new LockTable.Owner(term.number, session);
             this.term = term;
             this.isForeign = isForeign;
@@ -320,6 +330,20 @@ public final class LeaderLocks {
         @Override
         public Tenure tenure() {
             return new Tenure(term.number, null, 0);
+        }
+
+        @Override
+        public LockLease lease() {
+            return term.lease;
+        }
+
+        @Override
+        public void confirm() {
+            var proof = term.confirm();
+            var _ = ClusterWait.of(WaitEvent.READ_BARRIER, LockLease.HOLD).untilDone(proof);
+            if (!proof.getNow(false) || isLost()) {
+                throw new LostException();
+            }
         }
 
         @Override
@@ -387,6 +411,8 @@ public final class LeaderLocks {
                 // Later holders must see what the waiting session has committed on another node.
                 store.catchUp();
             }
+            assert !term.holdsBack(request)
+                    : "term " + term.number + " is not ready for " + request;
             isWriting |= !request.isForReading();
             boolean isGranted = table.acquire(owner, request, isWaiting, timeoutNanos);
             // When the term ends, a holder leaves this table and keeps its lock at the next leader.
@@ -397,7 +423,7 @@ public final class LeaderLocks {
 
         /// Whether the request must wait until a change of leader is complete.
         private boolean isHeldBack(LockRequest request) {
-            return term.grace.getCount() > 0
+            return term.holdsBack(request)
                     || table.isReserved(request)
                     || (handOver != HandOver.NONE
                             && !isWriting
@@ -412,17 +438,11 @@ public final class LeaderLocks {
 
         private void pause() {
             checkWanted();
-            try {
-                if (term.grace.getCount() == 0) {
-                    SessionPolls.park(TURN_NANOS);
-                } else {
-                    SessionPolls.pause(
-                            TURN_NANOS, nanos -> term.grace.await(nanos, TimeUnit.NANOSECONDS));
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw LockTable.cancelled();
-            }
+            var turn = ClusterWait.of(WaitEvent.LEADER_SEARCH, TURN);
+            var _ =
+                    term.grace.getCount() == 0
+                            ? turn.pause(TURN)
+                            : turn.until(nanos -> term.grace.await(nanos, TimeUnit.NANOSECONDS));
         }
 
         private void checkNotLost() {
@@ -434,15 +454,9 @@ public final class LeaderLocks {
         @Override
         public boolean reclaim(Tenure former, Map<Key, Integer> locks) {
             checkNotLost();
-            var lease = former.lease();
-            // The status is read first, because the log may forget it between the two calls.
-            boolean wasKept =
-                    lease == null
-                            || (store.status(lease) == null
-                                    && store.remembersOutcomesSince(former.confirmed()));
             isWriting = true;
-            owner.isOfFormerLeader = lease == null;
-            return former.term() == term.previous && wasKept && table.reclaim(owner, locks);
+            owner.isOfFormerLeader = former.lease() == null;
+            return term.wereKept(former, locks, table) && table.reclaim(owner, locks);
         }
 
         @Override
@@ -549,7 +563,7 @@ public final class LeaderLocks {
 
         @Override
         public boolean isLost() {
-            return term.number != LockTable.EVERY_TERM && store.term() != term.number;
+            return term.isOver();
         }
     }
 }

@@ -1,8 +1,10 @@
 package dev.mainstay.sql.txn.owner;
 
+import dev.mainstay.sql.error.ClusterWait;
 import dev.mainstay.sql.error.StatementErrors;
+import dev.mainstay.sql.error.WaitEvent;
 import dev.mainstay.sql.txn.lock.LockTable;
-import dev.mainstay.support.SessionPolls;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /// The backoff of one request for locks while no leader serves it. One thread.
@@ -31,7 +33,8 @@ final class LeaderRetry {
             throw StatementErrors.noLeader()
                     .withDetail("This node cannot ask the leader for locks.");
         }
-        SessionPolls.park(RETRY_NANOS + Math.min(waited / 16, 10 * RETRY_NANOS));
+        var pause = Duration.ofNanos(RETRY_NANOS + Math.min(waited / 16, 10 * RETRY_NANOS));
+        var _ = ClusterWait.withoutDeadline(WaitEvent.LEADER_SEARCH).pause(pause);
         triedNanos = System.nanoTime();
     }
 }

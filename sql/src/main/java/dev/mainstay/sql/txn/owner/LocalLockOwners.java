@@ -3,6 +3,7 @@ package dev.mainstay.sql.txn.owner;
 import dev.mainstay.sql.spill.TempDirectory;
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.sql.txn.lock.LockStatus;
+import dev.mainstay.sql.txn.lock.LockTable;
 import dev.mainstay.sql.txn.lock.RowPosition;
 import dev.mainstay.sql.txn.store.Recency;
 import dev.mainstay.sql.txn.store.ReplicatedStore;
@@ -14,7 +15,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntPredicate;
+import java.util.function.LongPredicate;
 import java.util.function.UnaryOperator;
 
 /// The registry of this node's transactions and sessions that hold locks, on whichever node leads.
@@ -33,6 +36,10 @@ public final class LocalLockOwners {
     private final LeaderLocks locks;
     private final Set<OwnedLocks> all = ConcurrentHashMap.newKeySet();
 
+    /// The newest term whose leader has asked for this node's locks. That leader relies on the
+    /// answer, so later grants of earlier leaders do not count.
+    private final AtomicLong lowestTerm = new AtomicLong();
+
     public LocalLockOwners(
             ReplicatedStore store,
             UnaryOperator<RowPosition> locator,
@@ -41,7 +48,7 @@ public final class LocalLockOwners {
         this.temp = temp;
         this.heapLimit = heapLimit;
         this.store = store;
-        this.locks = new LeaderLocks(store, locator, this::reclaimAll, temp, heapLimit);
+        this.locks = new LeaderLocks(store, locator, this, temp, heapLimit);
     }
 
     public LeaderLocks locks() {
@@ -81,6 +88,27 @@ public final class LocalLockOwners {
                 Thread.ofVirtual().name("sql-locks").start(owner::recoverInBackground);
             }
         }
+    }
+
+    boolean acceptsGrantsOf(long term) {
+        return term == LockTable.EVERY_TERM || term >= lowestTerm.get();
+    }
+
+    /// Reclaims all locks at the request of the leader of `term`. Returns false if there are locks,
+    /// and this node does not learn of that leader in time.
+    public boolean reclaimFrom(long term, LongPredicate awaitLeader) {
+        lowestTerm.accumulateAndGet(term, Math::max);
+        if (!all.isEmpty() && !awaitLeader.test(term)) {
+            return false;
+        }
+        reclaimAll();
+        return true;
+    }
+
+    /// Returns true if no session here relies on an advisory lock of an earlier term, or ever will.
+    public boolean hasLeftTermsBefore(long term) {
+        lowestTerm.accumulateAndGet(term, Math::max);
+        return all.stream().noneMatch(owner -> owner.reliesOnTermBefore(term));
     }
 
     /// Returns when every owner has reclaimed its locks from the current leader, or has failed to.

@@ -13,8 +13,6 @@ import dev.mainstay.sql.txn.lock.RowPosition;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.Key;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,6 +21,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The locks of one transaction, or the advisory locks of one session, on whichever node leads.
@@ -49,10 +48,7 @@ public final class OwnedLocks {
     /// Not null during a dry run, which neither takes nor releases a lock.
     private @Nullable AssumedLocks assumed;
 
-    /// The requests that [#takePipelined] has sent, and the owner through which it sent them.
-    private final List<LockRequest> pending = new ArrayList<>(0);
-
-    private @Nullable LockOwner pendingAt;
+    private final PipelinedLocks pipelined = new PipelinedLocks(this);
 
     private long timeoutNanos;
     private boolean usesCache;
@@ -69,6 +65,10 @@ public final class OwnedLocks {
 
     private volatile LockLoss loss = LockLoss.NONE;
     private volatile boolean isCancelled;
+
+    /// Whether an advisory lock was granted since the last release. Volatile: the session's thread
+    /// writes it before [#record] checks the grant's term.
+    private volatile boolean hasAdvisory;
 
     /// The owner through which spilled locks are being reclaimed, once it has reserved them.
     private volatile @Nullable LockOwner reserver;
@@ -148,21 +148,34 @@ public final class OwnedLocks {
         if (assumed != null) {
             assumed.take(
                     request,
-                    table -> prefetched.fetchTable(currentOwner(), table, isCacheable(table)));
+                    table ->
+                            timed(() ->
+                                    prefetched.fetchTable(
+                                            currentOwner(), table, isCacheable(table))));
             return true;
         }
-        return atLeader(present -> {
+        return request(present -> {
             checkKept(!request.isForReading());
             present.setDeadlockTimeout(deadlockMillis.getAsLong());
             boolean isTaken =
                     prefetched.claim(present, request)
                             || (isCacheable(request) && present.takeCached(request))
                             || askLeader(present, request, wait);
+            if (isTaken && request.isAdvisory()) {
+                requireLease(present);
+                hasAdvisory = true;
+            }
             if (isTaken) {
                 record(present, List.of(request));
             }
             return isTaken;
         });
+    }
+
+    private static void requireLease(LockOwner present) {
+        if (!present.lease().isValid()) {
+            present.confirm();
+        }
     }
 
     private boolean askLeader(LockOwner present, LockRequest request, LockWait wait) {
@@ -177,7 +190,7 @@ public final class OwnedLocks {
     /// once, and gets nothing if the leader is lost.
     public LockBatch.Reply prefetch(LockBatch batch, boolean isPrediction) {
         try {
-            return prefetched.fetch(currentOwner(), batch, isPrediction);
+            return timed(() -> prefetched.fetch(currentOwner(), batch, isPrediction));
         } catch (LostException _) {
             return LockBatch.Reply.NONE;
         }
@@ -204,7 +217,7 @@ public final class OwnedLocks {
 
     /// See [LockOwner#takeFollowing].
     public Optional<RowPosition> takeFollowing(RowPosition row, int mode, LockWait wait) {
-        return atLeader(present -> {
+        return request(present -> {
             checkKept(true);
             present.setDeadlockTimeout(deadlockMillis.getAsLong());
             prefetched.release();
@@ -218,7 +231,7 @@ public final class OwnedLocks {
 
     /// See [LockOwner#takeEarly].
     public Optional<QueuedCommit> takeEarly(LockRequest request) {
-        return atLeader(present -> {
+        return request(present -> {
             checkKept(true);
             present.setDeadlockTimeout(deadlockMillis.getAsLong());
             prefetched.release();
@@ -241,7 +254,7 @@ public final class OwnedLocks {
         if (assumed != null || requests.stream().allMatch(prefetched::isFree)) {
             return requests.stream().allMatch(request -> take(request, LockWait.NEVER));
         }
-        return atLeader(present -> {
+        return request(present -> {
             checkKept(true);
             var taken = present.takeFree(requests);
             record(present, taken);
@@ -251,10 +264,12 @@ public final class OwnedLocks {
 
     /// Records granted locks. A grant from a leader that has been lost since does not count,
     /// because a reclaim may have missed it.
-    private void record(LockOwner granter, List<LockRequest> requests) {
+    void record(LockOwner granter, List<LockRequest> requests) {
         mutex.lock();
         try {
-            if (!granter.equals(owner) || granter.isLost()) {
+            if (!granter.equals(owner)
+                    || granter.isLost()
+                    || !owners.acceptsGrantsOf(granter.tenure().term())) {
                 throw new LostException();
             }
             requests.forEach(held::add);
@@ -264,48 +279,17 @@ public final class OwnedLocks {
     }
 
     public boolean takePipelined(LockRequest request) {
-        var present = pending.isEmpty() ? owner : pendingAt;
+        var present = owner;
         if (present == null || assumed != null || holds(request) || prefetched.isFree(request)) {
             return false;
         }
         prefetched.release();
         present.setDeadlockTimeout(deadlockMillis.getAsLong());
-        if (!present.takePipelined(request, timeoutNanos)) {
-            return false;
-        }
-        pendingAt = present;
-        pending.add(request);
-        return true;
+        return pipelined.send(present, request, timeoutNanos);
     }
 
     public void awaitPipelined(boolean isWanted) {
-        var granter = pendingAt;
-        if (granter == null) {
-            return;
-        }
-        var requests = List.copyOf(pending);
-        pendingAt = null;
-        pending.clear();
-        boolean isGranted = false;
-        try {
-            granter.awaitPipelined(isWanted);
-            if (isWanted) {
-                record(granter, requests);
-                isGranted = true;
-            }
-        } catch (LostException _) {
-            if (isWanted) {
-                requests.forEach(request -> take(request, LockWait.BLOCK));
-                isGranted = true;
-            }
-        } finally {
-            if (!isGranted) {
-                granter.awaitPipelined(false);
-                var kept = new HashMap<Key, Integer>();
-                requests.forEach(request -> kept.put(request.key(), modes(request.key())));
-                reduce(kept);
-            }
-        }
+        pipelined.await(isWanted, timeoutNanos);
     }
 
     public long mark() {
@@ -352,15 +336,31 @@ public final class OwnedLocks {
         }
     }
 
+    /// Whether locks were forfeited, or the lease of advisory locks has ended. Any thread.
     public boolean hasLost() {
-        return loss != LockLoss.NONE;
+        return loss != LockLoss.NONE || hasExpired();
+    }
+
+    private boolean hasExpired() {
+        var present = owner;
+        return hasAdvisory && present != null && !present.lease().isValid() && held.size() > 0;
+    }
+
+    /// Whether the session believes in an advisory lock that the leader of `term` does not know.
+    /// Any thread.
+    boolean reliesOnTermBefore(long term) {
+        var present = owner;
+        return hasAdvisory
+                && !isOnNode
+                && present != null
+                && (present.tenure().term() < term || loss != LockLoss.NONE);
     }
 
     /// Throws 40001 if locks were forfeited.
     ///
     /// @param isWriting if false, the loss of read locks is ignored
     void checkKept(boolean isWriting) {
-        loss.check(isWriting);
+        (hasExpired() ? LockLoss.OTHERS : loss).check(isWriting);
     }
 
     /// Prepares a commit: ensures that the transaction and its session hold all their locks at one
@@ -409,13 +409,23 @@ public final class OwnedLocks {
         return present == null ? 0 : present.guardedId();
     }
 
-    /// Throws 40001 if a lock other than a read lock is lost. For a commit that writes nothing.
+    /// Throws 40001 if a lock other than a read lock is lost. For a commit that writes nothing,
+    /// which the log does not check. A new leader waits for no lease before it grants rows and
+    /// tables, so those locks need a proof.
     public void checkAtEnd() {
-        var present = owner;
-        if (present != null && present.isLost() && !held.hasOnlyReadLocks()) {
-            var _ = atLeader(LockOwner::tenure);
-        }
         checkKept(false);
+        var present = owner;
+        if (present != null
+                && (present.isLost()
+                        ? !held.hasOnlyReadLocks()
+                        : !hasAdvisory && held.hasRowOrDdlLocks())) {
+            var _ =
+                    atLeader(current -> {
+                        current.confirm();
+                        return true;
+                    });
+            checkKept(false);
+        }
     }
 
     /// Tells the leader, and every later leader, that a transaction stores rows ahead of its
@@ -433,6 +443,15 @@ public final class OwnedLocks {
     /// See [DescriptorRenewals].
     public void renew(long number, byte[] descriptor) {
         var _ = atLeader(present -> present.guard(number, descriptor));
+    }
+
+    private <T> T timed(Supplier<T> work) {
+        return LockTimeout.run(timeoutNanos, false, work);
+    }
+
+    /// Like [#atLeader], within `lock_timeout`.
+    private <T> T request(Function<LockOwner, T> work) {
+        return timed(() -> atLeader(work));
     }
 
     /// Repeats `work` until a leader has served it. Fails with 57P03 if no leader does for ten
@@ -469,6 +488,10 @@ public final class OwnedLocks {
         var commit = releasingCommit;
         boolean isCommitted = commit != null && owners.hasCommitted(commit);
         var next = owners.open(session, isOnNode);
+        if (former != null) {
+            // This also keeps the wait for an unreachable leader outside the mutex.
+            requireLease(next);
+        }
         mutex.lock();
         try {
             if (Objects.equals(former, owner)) {
@@ -589,12 +612,8 @@ public final class OwnedLocks {
 
     /// Releases all locks. The object can then be used again.
     public void release() {
-        var granter = pendingAt;
-        if (granter != null) {
-            granter.awaitPipelined(false);
-            pendingAt = null;
-            pending.clear();
-        }
+        pipelined.clear();
+        hasAdvisory = false;
         var present = leave();
         if (present != null) {
             present.release();

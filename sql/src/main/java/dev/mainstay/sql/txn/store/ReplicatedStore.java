@@ -145,6 +145,10 @@ public interface ReplicatedStore {
     /// in `term`. Returns true when all have finished, or false if one has timed out.
     boolean awaitReclaims(long term);
 
+    default LockPeers lockPeers() {
+        return LockPeers.NONE;
+    }
+
     /// Whether [#status] still knows every outcome that was decided after this revision.
     boolean remembersOutcomesSince(long revision);
 

@@ -11,6 +11,7 @@ import dev.mainstay.sql.txn.ReadSet;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.txn.lock.DatabaseKeys;
+import dev.mainstay.sql.txn.lock.LockLease;
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.LockWait;
@@ -23,7 +24,9 @@ import dev.mainstay.support.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -181,13 +184,94 @@ class LeaderLocksTest {
         assertFails(leader, idle);
     }
 
+    /// Lets a third node lead after the second.
+    private void electThird() {
+        var third = new MemoryReplica(first).standby();
+        var _ = third.newTransactionManager();
+        second.setStandby(true);
+        third.setStandby(false);
+    }
+
     @Test
-    void locksAreNotReclaimed_pastALeaderThatNeverHeardOfThem() {
-        var locker = writer(leader);
+    void locksOutlastSeveralElections_unlessALeaderInBetweenHasGrantedThem() {
+        var keeper = writer(leader);
+        keeper.keyLocks().lock(ROW, RowLockMode.UPDATE, LockWait.BLOCK);
+        var loser = begin(leader);
+        loser.keyLocks().lock(OTHER_ROW, RowLockMode.UPDATE, LockWait.BLOCK);
         failOver();
         assertThat(isFree(follower, OTHER_ROW)).isTrue();
         second.setStandby(false);
+        Await.until("the grace period is over", follower.locks()::awaitServing);
+        electThird();
+
+        leader.commit(keeper);
+        assertFails(leader, loser);
+    }
+
+    @Test
+    void locksAreNotReclaimed_pastALeaderWhoseGrantsAreUnknown() {
+        var locker = writer(leader);
+        failOver();
+        assertThat(isFree(follower, OTHER_ROW)).isTrue();
+        second.setSilent();
+        electThird();
         assertFails(leader, locker);
+    }
+
+    @Test
+    void aDeposedLeader_confirmsNoRowLockAtCommit() {
+        var locker = begin(leader);
+        locker.keyLocks().lock(ROW, RowLockMode.UPDATE, LockWait.BLOCK);
+        first.setSilent();
+        first.lag(true);
+        second.setStandby(false);
+        assertThat(isFree(follower, ROW)).isTrue();
+        assertFails(leader, locker);
+    }
+
+    @Test
+    void theLeadersOwnAdvisoryLocks_endByItsClock_evenIfThatIsSlow() {
+        var clock = new AtomicLong();
+        first.setLeaseClock(clock::get);
+        var session = leader.newSession(1, DatabaseKeys.FIRST);
+        assertThat(lock(session)).isTrue();
+
+        clock.set(LockLease.HOLD.toNanos() - 1);
+        assertThat(session.hasLost()).isFalse();
+        clock.set((long) (LockLease.WAIT.toNanos() / 1.25));
+        assertThat(session.hasLost()).isTrue();
+        assertThatThrownBy(() -> lock(session)).hasMessageContaining("has lost its locks");
+    }
+
+    @Test
+    void aNewLeader_grantsRowsAtOnce_andAdvisoryLocksAfterTheOlderLeases() {
+        var leasesEnd = new CompletableFuture<Boolean>();
+        second.setLeaseWait(leasesEnd::join);
+        failOver();
+        assertThat(isFree(follower, ROW)).isTrue();
+        var owner = follower.locks().openForeign(0, 1);
+        var advisory = new LockRequest(Key.copyOf(LockRequest.ADVISORY), 4);
+
+        assertThat(owner.takeNow(advisory)).isFalse();
+        leasesEnd.complete(true);
+        assertThat(owner.take(advisory, false, 0)).isTrue();
+    }
+
+    @Test
+    void aMember_tellsANewLeader_whetherItReliesOnOlderAdvisoryLocks() {
+        assertThat(lock(leader.newSession(1, DatabaseKeys.FIRST))).isTrue();
+        failOver();
+        var owners = leader.lockOwners();
+
+        assertThat(owners.reclaimFrom(second.term(), _ -> false)).isFalse();
+        assertThat(owners.hasLeftTermsBefore(second.term())).isFalse();
+        assertThat(owners.reclaimFrom(second.term(), _ -> true)).isTrue();
+        assertThat(owners.hasLeftTermsBefore(second.term())).isTrue();
+    }
+
+    @Test
+    void aMemberWithoutLocks_answersANewLeader_thatItCannotLearnOf() {
+        assertThat(follower.lockOwners().reclaimFrom(first.term() + 1, _ -> false)).isTrue();
     }
 
     @Test

@@ -1,0 +1,37 @@
+package dev.mainstay.server.sql.commit;
+
+import dev.mainstay.consensus.Member;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.stream.Stream;
+
+/// Finds out whether a member's process has exited, so that nobody need wait for its lock lease.
+///
+/// One refusing port proves nothing, and a firewall may reject new connections on all ports. So the
+/// caller must also have seen its open connection to the member close.
+final class ExitProbe {
+    private static final int CONNECT_MILLIS = 300;
+
+    private ExitProbe() {}
+
+    static boolean hasExited(Member member) {
+        return Stream.of(member.grpcAddress(), member.raftAddress(), member.sqlAddress())
+                .allMatch(ExitProbe::isRefused);
+    }
+
+    private static boolean isRefused(String address) {
+        int colon = address.lastIndexOf(':');
+        try (var socket = new Socket()) {
+            int port = Integer.parseInt(address.substring(colon + 1));
+            var host = address.substring(0, Math.max(0, colon));
+            socket.connect(new InetSocketAddress(host, port), CONNECT_MILLIS);
+            return false;
+        } catch (ConnectException _) {
+            return true;
+        } catch (IOException | IllegalArgumentException _) {
+            return false;
+        }
+    }
+}

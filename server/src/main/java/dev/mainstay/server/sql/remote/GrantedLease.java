@@ -1,0 +1,121 @@
+package dev.mainstay.server.sql.remote;
+
+import dev.mainstay.sql.txn.lock.LockLease;
+import dev.mainstay.sql.txn.lock.LockOwner.LostException;
+import dev.mainstay.statemachine.command.TxnId;
+import dev.mainstay.support.Deadline;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The leader's side of another node's [LockLease]: decides when that node's locks are revoked.
+/// Thread-safe.
+///
+/// Time is counted in ticks, each of which lasts at least [#TICK]. So a pause of this process
+/// counts as one tick, and costs no node its locks.
+final class GrantedLease {
+    private static final Logger LOG = LoggerFactory.getLogger(GrantedLease.class);
+    private static final Duration TICK = Duration.ofMillis(100);
+
+    /// A node that is slow for fewer ticks is not evicted.
+    private static final int SLOW_TICKS = 12;
+
+    final TxnId id;
+
+    private final RemoteSessionService.LocalLog members;
+    private final RemoteNodeLocks locks;
+
+    /// Belongs to the thread of [#awaitEnd].
+    private long slowTicks;
+
+    /// Guarded by `this`, like the next field.
+    private long silentTicks;
+
+    private Deadline promisedEnd = Deadline.now();
+
+    /// The last request; null for a node of release 0.4. Volatile, like the next two: written under
+    /// `this`.
+    private volatile @Nullable LeaseRenewal last;
+
+    private volatile boolean isEvicted;
+    private volatile boolean isOver;
+
+    /// Volatile: written by the event loop.
+    private volatile boolean isConnected = true;
+
+    GrantedLease(TxnId id, RemoteSessionService.LocalLog members, RemoteNodeLocks locks) {
+        this.id = id;
+        this.members = members;
+        this.locks = locks;
+    }
+
+    /// Promises to keep the locks for [LockLease#WAIT]. Returns false if the node is evicted, and
+    /// throws [LostException] if its locks are being revoked.
+    synchronized boolean renew(@Nullable LeaseRenewal request) {
+        if (isOver) {
+            throw new LostException();
+        }
+        if (!isEvicted) {
+            last = request;
+            silentTicks = 0;
+            promisedEnd = Deadline.in(LockLease.WAIT);
+        }
+        return !isEvicted;
+    }
+
+    boolean canReconnect() {
+        return last != null && !isOver;
+    }
+
+    void setConnected(boolean isConnected) {
+        this.isConnected = isConnected;
+    }
+
+    synchronized void end() {
+        isOver = true;
+    }
+
+    /// Watches the node, and returns when the lease is over.
+    void awaitEnd() {
+        while (!isOver) {
+            var _ = Deadline.in(TICK).awaitUninterruptibly(TICK, () -> false);
+            countTick();
+            var node = last;
+            if (node != null && !isOver) {
+                check(node);
+            }
+        }
+    }
+
+    private synchronized void countTick() {
+        if (++silentTicks > LockLease.WAIT.dividedBy(TICK) && !isOver) {
+            assert promisedEnd.hasPassed() : "a lease ends " + promisedEnd.remaining() + " early";
+            isOver = true;
+            if (locks.hasOwners()) {
+                LOG.warn(
+                        "another node has been silent for {} s: its sessions lose their locks",
+                        LockLease.WAIT.toSeconds());
+            }
+        }
+    }
+
+    private void check(LeaseRenewal node) {
+        slowTicks = members.isSlow(node.member()) ? slowTicks + 1 : 0;
+        if (!isConnected && isProbeDue() && members.hasExited(node.member())) {
+            end();
+        } else if (!isEvicted && slowTicks > SLOW_TICKS && locks.delaysOthers(node.isBehind())) {
+            evict(node.member());
+        }
+    }
+
+    /// A probe may take longer than a tick, so probes stop before they prolong the lease much.
+    private synchronized boolean isProbeDue() {
+        return promisedEnd.remaining().compareTo(LockLease.HOLD) > 0;
+    }
+
+    private synchronized void evict(String member) {
+        isEvicted = true;
+        LOG.warn("{} lags, and keeps other nodes waiting: its sessions lose their locks", member);
+    }
+}

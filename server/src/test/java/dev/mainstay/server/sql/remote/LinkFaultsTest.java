@@ -1,0 +1,171 @@
+package dev.mainstay.server.sql.remote;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.sql.MemoryServer;
+import dev.mainstay.sql.script.Server.Connection;
+import dev.mainstay.sql.txn.lock.DatabaseKeys;
+import dev.mainstay.sql.txn.lock.LockWait;
+import dev.mainstay.sql.txn.owner.SessionLocks;
+import dev.mainstay.support.Await;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// What becomes of a follower's locks when its link to the leader is broken, silent or slow.
+class LinkFaultsTest {
+    private static final String BUMP = "update t set v = v + 1 where id = 1";
+    private static final String LOCK = "select pg_advisory_lock(7)";
+    private static final String TRY = "select pg_try_advisory_lock(7)";
+
+    private final LinkedNodes nodes = new LinkedNodes();
+    private final MemoryServer leader = new MemoryServer(nodes.leader);
+    private final MemoryServer follower = MemoryServer.over(nodes.follower).node(2).start();
+    private final Connection here = leader.connect();
+    private final Connection there = follower.connect();
+
+    @BeforeEach
+    void createTable() {
+        nodes.startRenewals();
+        here.ask("create table t (id int primary key, v int); insert into t values (1, 0)");
+        there.ask("set ha.route = leader");
+        there.ask("select from t for update");
+    }
+
+    @AfterEach
+    void close() throws InterruptedException {
+        nodes.link.close();
+        there.close();
+        here.close();
+        follower.close();
+        leader.close();
+        nodes.close();
+    }
+
+    private static CompletableFuture<String> start(Connection client, String sql) {
+        return CompletableFuture.supplyAsync(() -> client.ask(sql), Thread::startVirtualThread);
+    }
+
+    private void awaitWaiters(int count) {
+        Await.until(
+                "the sessions wait",
+                () ->
+                        nodes.leader.lockOwners().listRemote(_ -> true).stream()
+                                        .filter(lock ->
+                                                !nodes.leader
+                                                        .locks()
+                                                        .blockers(lock.session())
+                                                        .isEmpty())
+                                        .map(lock -> lock.session())
+                                        .distinct()
+                                        .count()
+                                == count);
+    }
+
+    private void heal() {
+        nodes.network.losesRequests = false;
+        nodes.network.losesResponses = false;
+        nodes.resetConnection();
+    }
+
+    @Test
+    void locksAndWaits_outlastAResetConnection() {
+        here.ask(LOCK);
+        there.ask("begin; " + BUMP);
+        var waiting = start(there, LOCK);
+        awaitWaiters(1);
+        nodes.network.losesResponses = true;
+        here.ask("select pg_advisory_unlock(7)");
+        heal();
+
+        assertThat(waiting.join()).contains("SELECT 1");
+        assertThat(here.ask(TRY)).startsWith("f");
+        assertThat(there.ask("commit")).startsWith("COMMIT");
+    }
+
+    @Test
+    void resetsAtAnyMoment_failNoStatement() {
+        for (int i = 0; i < 100; i++) {
+            var update = start(there, BUMP);
+            LockSupport.parkNanos(i * 20_000L);
+            nodes.resetConnection();
+            assertThat(update.join()).startsWith("UPDATE 1");
+        }
+    }
+
+    @Test
+    void aConnectionThatSwallowsMessages_isReplaced() {
+        there.ask("begin; " + BUMP);
+        nodes.network.losesRequests = true;
+        assertThat(nodes.link.readIndex(LinkedNodes.LEADER)).isEqualTo(-1);
+        nodes.network.losesRequests = false;
+
+        assertThat(there.ask("insert into t values (2, 0); commit")).contains("COMMIT");
+    }
+
+    @Test
+    void aHolderThatHearsNothing_losesItsLock_beforeAnotherSessionGetsIt() {
+        var holder = nodes.follower.newSession(99, DatabaseKeys.FIRST);
+        assertThat(
+                        holder.take(
+                                new SessionLocks.Name(7, false),
+                                false,
+                                false,
+                                LockWait.NEVER,
+                                0,
+                                () -> {}))
+                .isTrue();
+        nodes.network.losesResponses = true;
+
+        assertThat(here.ask(LOCK)).contains("SELECT 1");
+        assertThat(holder.hasLost()).isTrue();
+    }
+
+    @Test
+    void aCommitWithoutWrites_fails_ifItsRowLockWasRevoked() {
+        there.ask("begin; select from t for update");
+        nodes.network.losesRequests = true;
+        nodes.hasFollowerExited = true;
+        nodes.resetConnection();
+        assertThat(here.ask(BUMP)).startsWith("UPDATE 1");
+        var commit = start(there, "commit");
+        heal();
+
+        assertThat(commit.join()).contains("! 40001");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"statement_timeout, 57014", "lock_timeout, 55P03"})
+    void aWaitForASilentLeader_timesOut_andLeavesNoLock(String setting, String state) {
+        nodes.network.losesRequests = true;
+        assertThat(there.ask("set local " + setting + " = 100; " + LOCK)).contains("! " + state);
+        heal();
+
+        assertThat(there.ask("select pg_advisory_lock(8)")).contains("SELECT 1");
+        assertThat(here.ask(TRY)).startsWith("t");
+    }
+
+    @Test
+    void aSlowNode_isRefused_onlyOnceItKeepsAnotherNodeWaiting() {
+        nodes.isFollowerSlow = true;
+        assertThat(there.ask(BUMP)).startsWith("UPDATE 1");
+        assertThat(nodes.catchUps).hasValue(1);
+        try (var other = leader.connect()) {
+            other.ask("begin; " + BUMP);
+            var slow = start(there, "begin; " + BUMP);
+            awaitWaiters(1);
+            var healthy = start(here, BUMP);
+            awaitWaiters(2);
+            other.ask("commit");
+
+            assertThat(healthy.join()).startsWith("UPDATE 1");
+            assertThat(slow.join() + there.ask("commit")).contains("! 40001");
+        }
+        assertThat(there.ask(BUMP)).startsWith("! 57P03 this node is too slow");
+        assertThat(there.ask("select v from t")).startsWith("3");
+    }
+}

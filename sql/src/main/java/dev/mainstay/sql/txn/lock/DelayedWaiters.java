@@ -1,0 +1,35 @@
+package dev.mainstay.sql.txn.lock;
+
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/// Finds out whether the owners of a slow node keep other nodes from rows or advisory locks.
+public final class DelayedWaiters {
+    private static final long TOLERATED_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /// An owner that has taken no lock for so long keeps its locks because its client wants to.
+    private static final long ACTIVE_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+    private DelayedWaiters() {}
+
+    /// @param slow all owners of the node
+    /// @param isBehind whether the node lags now. If not, only an owner counts that got a lock
+    ///   during the wait
+    public static boolean exist(LockTable table, Set<LockTable.Owner> slow, boolean isBehind) {
+        return table.read(() ->
+                table.waitingSessions.values().stream()
+                        .anyMatch(waiter -> isDelayed(waiter, slow, isBehind)));
+    }
+
+    private static boolean isDelayed(
+            LockQueue.Waiter waiter, Set<LockTable.Owner> slow, boolean isBehind) {
+        long now = System.nanoTime();
+        long waited = now - waiter.sinceNanos;
+        long recent = isBehind ? ACTIVE_NANOS : Math.min(waited, ACTIVE_NANOS);
+        return waited > TOLERATED_NANOS
+                && !waiter.request.isTable()
+                && !slow.contains(waiter.owner)
+                && waiter.blockingHolders().stream()
+                        .anyMatch(one -> slow.contains(one) && now - one.grantedNanos < recent);
+    }
+}
