@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// What becomes of SQL locks on nodes that are cut off, distant or slow.
 @Tag("blackbox")
@@ -70,21 +70,31 @@ class LockFaultsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aHolderThatIsCutOff_endsBeforeAnotherSessionGetsItsLock(boolean leads) throws Exception {
+    @CsvSource({"true, false", "false, false", "true, true", "false, true"})
+    void aHolderThatIsCutOff_endsBeforeAnotherSessionGetsItsLock(boolean leads, boolean refuses)
+            throws Exception {
         int node = leads ? leader : follower;
         try (var holder = connect(node)) {
             Queries.rows(holder, LOCK);
             var sleep = Queries.begin(() -> Queries.rows(holder, "select pg_sleep(100)"));
             for (int other : List.of((node + 1) % 3, (node + 2) % 3)) {
-                arena.links().orElseThrow().cut(node, other);
-                arena.links().orElseThrow().cut(other, node);
+                sever(other, node, refuses);
+                sever(node, other, refuses);
             }
 
             run(third, LOCK);
 
             assertThat(sleep).isDone();
             assertThatThrownBy(sleep::get).hasMessageContaining("terminating connection");
+        }
+    }
+
+    private static void sever(int from, int to, boolean refuses) throws IOException {
+        var links = arena.links().orElseThrow();
+        if (refuses) {
+            links.refuse(from, to);
+        } else {
+            links.cut(from, to);
         }
     }
 

@@ -7,16 +7,14 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.stream.Stream;
 
-/// Finds out whether a member's process has exited, so that nobody need wait for its lock lease.
-///
-/// One refusing port proves nothing, and a firewall may reject new connections on all ports. So the
-/// caller must also have seen its open connection to the member close.
+/// Finds out whether a member's ports all refuse connections, as when its process has exited. A
+/// firewall may look the same, so the answer only rules out a frozen process.
 final class ExitProbe {
     private static final int CONNECT_MILLIS = 300;
 
     private ExitProbe() {}
 
-    static boolean hasExited(Member member) {
+    static boolean seemsDead(Member member) {
         return Stream.of(member.grpcAddress(), member.raftAddress(), member.sqlAddress())
                 .allMatch(ExitProbe::isRefused);
     }

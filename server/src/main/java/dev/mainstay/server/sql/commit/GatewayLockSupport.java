@@ -47,8 +47,8 @@ final class GatewayLockSupport implements LeaderLink.LocalStore, RemoteSessionSe
     }
 
     @Override
-    public boolean hasExited(String member) {
-        return named(member).anyMatch(ExitProbe::hasExited);
+    public boolean seemsDead(String member) {
+        return named(member).anyMatch(ExitProbe::seemsDead);
     }
 
     private Stream<Member> named(String id) {

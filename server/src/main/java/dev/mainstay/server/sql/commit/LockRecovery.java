@@ -8,6 +8,7 @@ import dev.mainstay.server.gateway.Readiness;
 import dev.mainstay.server.gateway.WakeUp;
 import dev.mainstay.server.sql.remote.LeaderLink;
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.txn.lock.LockLease;
 import dev.mainstay.sql.txn.lock.LockOwner.LostException;
 import dev.mainstay.sql.txn.lock.PastGrants;
 import dev.mainstay.sql.txn.store.LockPeers;
@@ -52,7 +53,9 @@ final class LockRecovery implements LockPeers {
     private final BooleanSupplier hearsLeader;
 
     /// The last other member that was seen to lead. Volatile: written by [#nodeStatus].
-    private volatile @Nullable MemberId formerLeader;
+    private volatile @Nullable Leader former;
+
+    private record Leader(MemberId id, long term) {}
 
     /// A term whose grants no member has known, so that further reclaims fail without a wait.
     /// Volatile: written by any reclaim.
@@ -69,7 +72,7 @@ final class LockRecovery implements LockPeers {
     LeaderLink.NodeStatus nodeStatus() {
         var now = gateway.status();
         if (now.leader() != null && !now.self().equals(now.leader())) {
-            formerLeader = now.leader();
+            former = new Leader(now.leader(), now.term());
         }
         return new LeaderLink.NodeStatus(
                 now.self().toString(),
@@ -87,6 +90,14 @@ final class LockRecovery implements LockPeers {
         return members.voters().size() == 1
                 && members.previous().isEmpty()
                 && members.voters().getFirst().id().equals(gateway.status().self());
+    }
+
+    @Override
+    public boolean followsAnother() {
+        var now = gateway.status();
+        return now.leader() != null
+                && !now.self().equals(now.leader())
+                && hearsLeader.getAsBoolean();
     }
 
     @Override
@@ -129,7 +140,7 @@ final class LockRecovery implements LockPeers {
     /// done so in time. Runs on the new leader.
     boolean askOthers(long term) {
         link.followLeader();
-        var failed = gateway.offer().isSwitchoverTo(term) ? null : formerLeader;
+        var failed = failedLeader(term);
         var isComplete = new AtomicBoolean(true);
         forOthers(member -> {
             if (!ask(member, term, member.id().equals(failed))) {
@@ -158,20 +169,35 @@ final class LockRecovery implements LockPeers {
 
     @Override
     public void awaitOlderLeases(long term, Deadline end) {
+        var failed = failedLeader(term);
+        var early = Deadline.in(LockLease.WAIT_IF_REFUSED);
         forOthers(member -> {
-            var _ =
-                    end.awaitUninterruptibly(
-                            POLL,
-                            () -> electedTerm() != term || hasLeftTermsBefore(member, term, end));
+            BooleanSupplier isOver =
+                    () ->
+                            electedTerm() != term
+                                    || hasLeftTermsBefore(member, term, end)
+                                    || (member.id().equals(failed)
+                                            && early.hasPassed()
+                                            && !end.hasPassed()
+                                            && ExitProbe.seemsDead(member));
+            var _ = end.awaitUninterruptibly(POLL, isOver);
         });
+    }
+
+    private @Nullable MemberId failedLeader(long term) {
+        var last = former;
+        return last == null
+                        || last.term < gateway.termBefore(term)
+                        || gateway.offer().isSwitchoverTo(term)
+                ? null
+                : last.id;
     }
 
     private boolean hasLeftTermsBefore(Member member, long term, Deadline end) {
         try {
             return link.recovery(member, end.remaining().toMillis() + 1).hasLeftTermsBefore(term);
         } catch (LostException | SqlException _) {
-            // Before the end, only a closed connection fails the request.
-            return end.hasPassed() || ExitProbe.hasExited(member);
+            return false;
         }
     }
 

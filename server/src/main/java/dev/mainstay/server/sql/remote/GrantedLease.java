@@ -72,8 +72,17 @@ final class GrantedLease {
         this.isConnected = isConnected;
     }
 
-    synchronized void end() {
+    /// Ends a lease that the node has given up.
+    synchronized void waive() {
         isOver = true;
+        promisedEnd = Deadline.now();
+    }
+
+    /// Refuses further renewals, and returns until when the node may rely on its advisory locks. A
+    /// node of release 0.4 gives them up with its stream.
+    synchronized Deadline end() {
+        isOver = true;
+        return last == null ? Deadline.now() : promisedEnd;
     }
 
     /// Watches the node, and returns when the lease is over.
@@ -102,8 +111,8 @@ final class GrantedLease {
 
     private void check(LeaseRenewal node) {
         slowTicks = members.isSlow(node.member()) ? slowTicks + 1 : 0;
-        if (!isConnected && isProbeDue() && members.hasExited(node.member())) {
-            end();
+        if (!isConnected && isProbeDue() && members.seemsDead(node.member())) {
+            var _ = end();
         } else if (!isEvicted && slowTicks > SLOW_TICKS && locks.delaysOthers(node.isBehind())) {
             evict(node.member());
         }

@@ -66,7 +66,7 @@ final class IncomingCall implements StreamObserver<byte[]> {
     public void onCompleted() {
         end(Status.OK);
         if (node != null) {
-            node.end(Status.OK);
+            node.complete();
         }
     }
 

@@ -11,6 +11,7 @@ import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
 import dev.mainstay.statemachine.mvcc.Key;
+import dev.mainstay.support.Deadline;
 import io.grpc.Status;
 import java.util.EnumSet;
 import java.util.Map;
@@ -166,6 +167,15 @@ final class RemoteNode {
         }
     }
 
+    /// Ends the stream of a node that has given up its locks.
+    void complete() {
+        var granted = lease;
+        if (granted != null) {
+            granted.waive();
+        }
+        end(Status.OK);
+    }
+
     /// Ends the stream, and has its locks revoked. Any thread.
     void end(Status how) {
         enqueue(END);
@@ -188,13 +198,14 @@ final class RemoteNode {
             refuse(e);
         }
         serving.acquireUninterruptibly();
-        var granted = lease;
-        if (granted != null) {
-            granted.end();
-            byLease.remove(granted.id);
-        }
         views.closeAll();
-        locks.revoke(granted == null ? null : granted.id);
+        var granted = lease;
+        if (granted == null) {
+            locks.revoke(null, Deadline.now());
+        } else {
+            byLease.remove(granted.id);
+            locks.revoke(granted.id, granted.end());
+        }
     }
 
     private byte[] renewLease(long number, ByteSource in) {

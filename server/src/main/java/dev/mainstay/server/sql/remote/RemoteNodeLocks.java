@@ -10,6 +10,7 @@ import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
 import dev.mainstay.statemachine.mvcc.Key;
+import dev.mainstay.support.Deadline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -247,7 +248,7 @@ final class RemoteNodeLocks {
     }
 
     /// Revokes all locks of the other node, which is gone or silent.
-    void revoke(@Nullable TxnId lease) {
+    void revoke(@Nullable TxnId lease, Deadline leaseEnd) {
         proxies.values().forEach(ProxyLockOwner::cancel);
         var owners = new ArrayList<LeaderLocks.Owner>();
         proxies.values().stream()
@@ -258,7 +259,7 @@ final class RemoteNodeLocks {
             owners.add(cache.owner());
         }
         if (!owners.isEmpty()) {
-            service.locks().revoke(lease, owners);
+            service.locks().revoke(lease, owners, leaseEnd);
         }
         if (cache != null) {
             cache.close();

@@ -49,7 +49,7 @@ public final class RemoteSessionService {
         }
     }
 
-    /// What the locks of other nodes need of this node's log and its members. Only [#hasExited]
+    /// What the locks of other nodes need of this node's log and its members. Only [#seemsDead]
     /// blocks.
     public interface LocalLog {
         /// Returns the newest revision applied here.
@@ -71,8 +71,8 @@ public final class RemoteSessionService {
         /// Returns whether the member with this name is clearly slower than a majority.
         boolean isSlow(String member);
 
-        /// Returns whether the process of a member whose connection has closed is gone.
-        boolean hasExited(String member);
+        /// Returns whether all ports of a member refuse connections.
+        boolean seemsDead(String member);
     }
 
     private final long group;

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What becomes of a follower's locks when its link to the leader is broken, silent or slow.
 class LinkFaultsTest {
@@ -107,8 +108,9 @@ class LinkFaultsTest {
         assertThat(there.ask("insert into t values (2, 0); commit")).contains("COMMIT");
     }
 
-    @Test
-    void aHolderThatHearsNothing_losesItsLock_beforeAnotherSessionGetsIt() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aHolderThatHearsNothing_losesItsLock_beforeAnotherSessionGetsIt(boolean seemsDead) {
         var holder = nodes.follower.newSession(99, DatabaseKeys.FIRST);
         assertThat(
                         holder.take(
@@ -120,6 +122,11 @@ class LinkFaultsTest {
                                 () -> {}))
                 .isTrue();
         nodes.network.losesResponses = true;
+        if (seemsDead) {
+            nodes.network.losesRequests = true;
+            nodes.isFollowerRefusing = true;
+            nodes.resetConnection();
+        }
 
         assertThat(here.ask(LOCK)).contains("SELECT 1");
         assertThat(holder.hasLost()).isTrue();
@@ -129,7 +136,7 @@ class LinkFaultsTest {
     void aCommitWithoutWrites_fails_ifItsRowLockWasRevoked() {
         there.ask("begin; select from t for update");
         nodes.network.losesRequests = true;
-        nodes.hasFollowerExited = true;
+        nodes.isFollowerRefusing = true;
         nodes.resetConnection();
         assertThat(here.ask(BUMP)).startsWith("UPDATE 1");
         var commit = start(there, "commit");

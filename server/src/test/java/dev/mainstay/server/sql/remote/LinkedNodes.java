@@ -40,7 +40,7 @@ final class LinkedNodes implements LeaderLink.LocalStore, RemoteSessionService.L
     /// Volatile, like the next field: written by the test.
     volatile boolean isFollowerSlow;
 
-    volatile boolean hasFollowerExited;
+    volatile boolean isFollowerRefusing;
 
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
 
@@ -123,8 +123,8 @@ final class LinkedNodes implements LeaderLink.LocalStore, RemoteSessionService.L
     }
 
     @Override
-    public boolean hasExited(String member) {
-        return hasFollowerExited;
+    public boolean seemsDead(String member) {
+        return isFollowerRefusing;
     }
 
     @Override

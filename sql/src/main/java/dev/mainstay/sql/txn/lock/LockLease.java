@@ -20,6 +20,14 @@ public final class LockLease {
 
     public static final Duration WAIT = Duration.ofSeconds(5);
 
+    /// A leader that runs ends its own lease after so many renewals that no majority confirms.
+    public static final int UNCONFIRMED_MAX = 4;
+
+    /// Replaces [#WAIT] for a failed leader whose ports refuse connections. The ports of a frozen
+    /// process do not, so that leader has exited, or runs behind a firewall and counts to
+    /// [#UNCONFIRMED_MAX].
+    public static final Duration WAIT_IF_REFUSED = Duration.ofMillis(1_600);
+
     private final LongSupplier clock;
     private final BooleanSupplier isEndless;
 
@@ -45,6 +53,11 @@ public final class LockLease {
 
     private synchronized void extend(Deadline next) {
         end = end.later(next);
+    }
+
+    /// Ends the lease until its next renewal.
+    public synchronized void expire() {
+        end = new Deadline(clock.getAsLong());
     }
 
     /// Ends the lease for good.

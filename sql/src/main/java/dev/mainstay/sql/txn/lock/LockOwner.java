@@ -32,6 +32,13 @@ public interface LockOwner {
     /// Throws [LostException] if there is no proof now.
     void confirm();
 
+    /// Renews the lease, unless it is valid.
+    default void requireLease() {
+        if (!lease().isValid()) {
+            confirm();
+        }
+    }
+
     /// Sets `deadlock_timeout` for later requests; see [DeadlockVictim].
     void setDeadlockTimeout(long millis);
 

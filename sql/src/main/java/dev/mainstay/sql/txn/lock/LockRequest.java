@@ -95,6 +95,10 @@ public record LockRequest(Key key, int mode) {
     }
 
     public boolean isAdvisory() {
+        return isAdvisory(key);
+    }
+
+    public static boolean isAdvisory(Key key) {
         return key.bytes()[0] == ADVISORY;
     }
 

@@ -144,11 +144,8 @@ public final class LeaderLocks {
         } else if (newest.historyEnd.hasPassed()) {
             forgetHistory();
         }
-        if (number != 0) {
-            newest.renewLease();
-            return;
-        }
-        long elected = store.lockPeers().electedTerm();
+        newest.renewLease(handOver != HandOver.NONE);
+        long elected = number == 0 ? store.lockPeers().electedTerm() : 0;
         if (electedTerm.getAndSet(elected) < elected) {
             table.noteElection(elected);
         }
@@ -290,7 +287,8 @@ public final class LeaderLocks {
     /// them from a later leader.
     ///
     /// @param lease see [LockOwner.Tenure]; null for a node of an older build
-    public void revoke(@Nullable TxnId lease, Collection<Owner> owners) {
+    /// @param leaseEnd until when the node may rely on its advisory locks
+    public void revoke(@Nullable TxnId lease, Collection<Owner> owners, Deadline leaseEnd) {
         renewals.forget();
         var live = owners.stream().filter(owner -> !owner.isLost()).findAny();
         if (lease != null && live.isPresent()) {
@@ -303,7 +301,17 @@ public final class LeaderLocks {
                         id -> threads.execute(() -> Annulment.await(store, id, owner)));
             }
         }
-        owners.forEach(Owner::release);
+        for (var owner : owners) {
+            if (owner.hasAdvisory && !leaseEnd.hasPassed()) {
+                CompletableFuture.delayedExecutor(
+                                leaseEnd.remainingNanos(),
+                                TimeUnit.NANOSECONDS,
+                                Thread::startVirtualThread)
+                        .execute(owner::release);
+            } else {
+                owner.release();
+            }
+        }
     }
 
     /// An owner in this node's lock table.
@@ -317,8 +325,10 @@ public final class LeaderLocks {
 
         private final AtomicBoolean isCommitting = new AtomicBoolean();
 
-        /// Volatile: another node's requests are served by several threads.
+        /// Volatile, like the next field: another node's requests are served by several threads.
         private volatile boolean isWriting;
+
+        private volatile boolean hasAdvisory;
 
         private Owner(LockTerm term, int session, boolean isForeign) {
             this.owner = new LockTable.Owner(term.number, session);
@@ -413,6 +423,7 @@ public final class LeaderLocks {
             }
             assert !term.holdsBack(request)
                     : "term " + term.number + " is not ready for " + request;
+            hasAdvisory |= request.isAdvisory();
             isWriting |= !request.isForReading();
             boolean isGranted = table.acquire(owner, request, isWaiting, timeoutNanos);
             // When the term ends, a holder leaves this table and keeps its lock at the next leader.
@@ -455,6 +466,7 @@ public final class LeaderLocks {
         public boolean reclaim(Tenure former, Map<Key, Integer> locks) {
             checkNotLost();
             isWriting = true;
+            hasAdvisory |= locks.keySet().stream().anyMatch(LockRequest::isAdvisory);
             owner.isOfFormerLeader = former.lease() == null;
             return term.wereKept(former, locks, table) && table.reclaim(owner, locks);
         }

@@ -83,11 +83,7 @@ public final class LocalLockOwners {
     /// never blocks.
     public void followLeader() {
         locks.followTerm();
-        for (var owner : all) {
-            if (owner.beginRecovery()) {
-                Thread.ofVirtual().name("sql-locks").start(owner::recoverInBackground);
-            }
-        }
+        all.forEach(OwnedLocks::followLeader);
     }
 
     boolean acceptsGrantsOf(long term) {

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// A term in which this node leads: when it may begin to grant locks, which locks of earlier terms
 /// it takes over, and the lease of its own sessions. Thread-safe.
@@ -44,7 +45,10 @@ final class LockTerm {
     private volatile Deadline lateLoadsEnd = Deadline.now();
 
     /// Volatile: written by any caller of [#renewLease]. A lost update costs one more renewal.
-    private volatile Deadline nextRenewal = Deadline.now();
+    private volatile Deadline nextRenewal;
+
+    /// The renewals since the last one that a majority has confirmed.
+    private final AtomicLong unconfirmed = new AtomicLong();
 
     /// @param number [LockTable#EVERY_TERM] for node-local locks, which wait for nobody
     LockTerm(long number, ReplicatedStore store) {
@@ -53,6 +57,7 @@ final class LockTerm {
         boolean isLocal = number == LockTable.EVERY_TERM;
         var peers = store.lockPeers();
         lease = new LockLease(peers::nanoTime, () -> isLocal || peers.isOnlyVoter());
+        nextRenewal = new Deadline(peers.nanoTime());
         previous = isLocal ? 0 : store.termBefore(number);
         grace = new CountDownLatch(isLocal ? 0 : 1);
         hasOlderLeases = !isLocal;
@@ -110,12 +115,22 @@ final class LockTerm {
         return own == PastGrants.UNKNOWN ? store.lockPeers().pastGrants(term, locks) : own;
     }
 
-    /// Renews the lease if that is due. Never blocks.
-    void renewLease() {
-        if (nextRenewal.hasPassed()) {
-            nextRenewal = Deadline.in(LockLease.RENEWAL);
-            var _ = confirm();
+    /// Renews the lease if that is due, and ends it early if this node is cut off. Never blocks.
+    ///
+    /// @param isHandingOver whether a switchover explains why no majority confirms the term
+    void renewLease(boolean isHandingOver) {
+        var peers = store.lockPeers();
+        long now = peers.nanoTime();
+        if (!nextRenewal.hasPassedAt(now)) {
+            return;
         }
+        nextRenewal = new Deadline(now + LockLease.RENEWAL.toNanos());
+        if (!isHandingOver
+                && !peers.followsAnother()
+                && unconfirmed.incrementAndGet() == LockLease.UNCONFIRMED_MAX) {
+            lease.expire();
+        }
+        var _ = confirm();
     }
 
     /// Renews the lease now. Completes with false if this node may no longer lead.
@@ -128,6 +143,7 @@ final class LockTerm {
                 .confirmTerm(number)
                 .thenApply(isConfirmed -> {
                     if (isConfirmed) {
+                        unconfirmed.set(0);
                         renewal.run();
                     }
                     return isConfirmed;

@@ -146,12 +146,7 @@ public final class OwnedLocks {
     /// Takes a lock even if a stronger one includes it.
     public boolean ask(LockRequest request, LockWait wait) {
         if (assumed != null) {
-            assumed.take(
-                    request,
-                    table ->
-                            timed(() ->
-                                    prefetched.fetchTable(
-                                            currentOwner(), table, isCacheable(table))));
+            assumed.take(request, this::fetchTable);
             return true;
         }
         return request(present -> {
@@ -162,7 +157,7 @@ public final class OwnedLocks {
                             || (isCacheable(request) && present.takeCached(request))
                             || askLeader(present, request, wait);
             if (isTaken && request.isAdvisory()) {
-                requireLease(present);
+                present.requireLease();
                 hasAdvisory = true;
             }
             if (isTaken) {
@@ -172,10 +167,8 @@ public final class OwnedLocks {
         });
     }
 
-    private static void requireLease(LockOwner present) {
-        if (!present.lease().isValid()) {
-            present.confirm();
-        }
+    private boolean fetchTable(LockRequest table) {
+        return timed(() -> prefetched.fetchTable(currentOwner(), table, isCacheable(table)));
     }
 
     private boolean askLeader(LockOwner present, LockRequest request, LockWait wait) {
@@ -490,7 +483,7 @@ public final class OwnedLocks {
         var next = owners.open(session, isOnNode);
         if (former != null) {
             // This also keeps the wait for an unreachable leader outside the mutex.
-            requireLease(next);
+            next.requireLease();
         }
         mutex.lock();
         try {
@@ -534,14 +527,15 @@ public final class OwnedLocks {
         return next != null && !next.isLost();
     }
 
-    /// Returns true if the leader is lost and the caller must run [#recoverInBackground]. Any
-    /// thread.
-    boolean beginRecovery() {
+    /// Starts to reclaim the locks in the background if their leader is lost. Any thread.
+    void followLeader() {
         var present = owner;
-        return present != null && present.isLost() && isRecovering.compareAndSet(false, true);
+        if (present != null && present.isLost() && isRecovering.compareAndSet(false, true)) {
+            Thread.ofVirtual().name("sql-locks").start(this::recoverInBackground);
+        }
     }
 
-    void recoverInBackground() {
+    private void recoverInBackground() {
         try {
             recover();
         } finally {

@@ -14,6 +14,11 @@ public interface LockPeers {
         return true;
     }
 
+    /// Returns whether this node has lately heard from another node that leads.
+    default boolean followsAnother() {
+        return false;
+    }
+
     /// Returns the monotonic clock by which this node's leases end.
     default long nanoTime() {
         return System.nanoTime();

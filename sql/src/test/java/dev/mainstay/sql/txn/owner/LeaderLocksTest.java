@@ -21,6 +21,7 @@ import dev.mainstay.sql.txn.store.TransactionStatus;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.support.Await;
+import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -244,6 +245,21 @@ class LeaderLocksTest {
     }
 
     @Test
+    void aLeaderBehindAFirewall_endsItsAdvisoryLocks_beforeItIsTakenForDead() {
+        var clock = new AtomicLong();
+        first.setLeaseClock(clock::get);
+        var session = leader.newSession(1, DatabaseKeys.FIRST);
+        assertThat(lock(session)).isTrue();
+        first.failProofs(false);
+
+        while (clock.addAndGet(LockLease.RENEWAL.toNanos()) * 1.25
+                < LockLease.WAIT_IF_REFUSED.toNanos()) {
+            leader.lockOwners().followLeader();
+        }
+        assertThat(session.hasLost()).isTrue();
+    }
+
+    @Test
     void aNewLeader_grantsRowsAtOnce_andAdvisoryLocksAfterTheOlderLeases() {
         var leasesEnd = new CompletableFuture<Boolean>();
         second.setLeaseWait(leasesEnd::join);
@@ -309,7 +325,7 @@ class LeaderLocksTest {
         var lease = new TxnId(1, 1);
         var owner = leader.locks().openForeign(0, 1);
         var tenure = new LockOwner.Tenure(first.term(), lease, 0);
-        leader.locks().revoke(lease, List.of(owner));
+        leader.locks().revoke(lease, List.of(owner), Deadline.now());
         changeLeader();
         var locks = Map.of(Key.wrap(ROW), 1 << 4);
         assertThat(follower.locks().openForeign(0, 1).reclaim(tenure, locks)).isFalse();
@@ -325,7 +341,7 @@ class LeaderLocksTest {
         locker.beginStatement(true);
         locker.put(ROW, new byte[] {1});
 
-        leader.locks().revoke(null, List.of(place));
+        leader.locks().revoke(null, List.of(place), Deadline.now());
 
         assertFails(follower, locker);
     }
@@ -338,7 +354,7 @@ class LeaderLocksTest {
         place.guard(locker.id(), new byte[0]);
         place.commitUnder(attempt.id());
 
-        leader.locks().revoke(null, List.of(place));
+        leader.locks().revoke(null, List.of(place), Deadline.now());
 
         assertThat(first.status(attempt.id())).isEqualTo(TransactionStatus.ABORTED);
         assertThat(follower.attempt("order 1").id()).isNotEqualTo(attempt.id());
