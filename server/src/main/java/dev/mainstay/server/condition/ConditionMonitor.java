@@ -209,6 +209,11 @@ public final class ConditionMonitor implements MemberConditions, AutoCloseable {
     }
 
     @Override
+    public boolean isSlow(MemberId member) {
+        return survey.noticeableDelay(member).isPresent();
+    }
+
+    @Override
     public boolean isUnreliable(MemberId member) {
         return assessment.unreliable().contains(member);
     }

@@ -27,6 +27,12 @@ public interface MemberConditions {
         return List.of();
     }
 
+    /// Returns whether `member` is clearly slower than a majority of the voters now. Unlike
+    /// [#isImpaired], this counts a delay that is slight or has just begun.
+    default boolean isSlow(MemberId member) {
+        return false;
+    }
+
     /// Adds a check of this node, which runs every second and must not block. It returns warnings
     /// that `ha.health` shows on every member, each after this node's name.
     default void addCheck(Supplier<List<String>> warnings) {}

@@ -43,7 +43,7 @@ final class GatewayLockSupport implements LeaderLink.LocalStore, RemoteSessionSe
 
     @Override
     public boolean isSlow(String member) {
-        return named(member).anyMatch(one -> gateway.conditions().isImpaired(one.id()));
+        return named(member).anyMatch(one -> gateway.conditions().isSlow(one.id()));
     }
 
     @Override

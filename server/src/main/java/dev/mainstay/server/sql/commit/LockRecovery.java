@@ -20,15 +20,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Moves SQL locks to a new leader. The leader asks each member to reclaim the locks of its
 /// sessions ([#askOthers]), and the member first waits until it knows that leader ([#awaitTerm]).
 /// Meanwhile [dev.mainstay.sql.txn.owner.LeaderLocks] grants no new lock. Blocking, any thread.
 final class LockRecovery implements LockPeers {
+    private static final Logger LOG = LoggerFactory.getLogger(LockRecovery.class);
+
     /// How long a member may take to show that it lives. The limit suits a distant member.
     private static final long ANSWER_MILLIS = 1_500;
 
@@ -81,7 +86,7 @@ final class LockRecovery implements LockPeers {
                 gateway.store().position().revision(),
                 formats::allows,
                 hearsLeader.getAsBoolean(),
-                gateway.conditions().isImpaired(now.self()));
+                gateway.conditions().isSlow(now.self()));
     }
 
     @Override
@@ -142,9 +147,12 @@ final class LockRecovery implements LockPeers {
         link.followLeader();
         var failed = failedLeader(term);
         var isComplete = new AtomicBoolean(true);
+        long began = System.nanoTime();
         forOthers(member -> {
             if (!ask(member, term, member.id().equals(failed))) {
                 isComplete.set(false);
+                long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
+                LOG.info("{} has not reclaimed its locks after {} ms", member.id().name(), millis);
             }
         });
         return isComplete.get();
