@@ -38,7 +38,7 @@ final class GatewayLockSupport implements LeaderLink.LocalStore, RemoteSessionSe
 
     @Override
     public void catchUp() {
-        waits.awaitReady(ready -> gateway.whenLeased(waits.deadline(), ready));
+        waits.awaitReadBarrier(waits.deadline(), gateway::whenLeased);
     }
 
     @Override

@@ -19,11 +19,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,6 +58,12 @@ final class LockRecovery implements LockPeers {
     private final FormatGate formats;
     private final LeaderLink link;
     private final BooleanSupplier hearsLeader;
+
+    /// For each member, a term before which it relies on no advisory lock.
+    private final Map<String, Long> leaseTerms = new ConcurrentHashMap<>();
+
+    /// Belongs to the timer's thread.
+    private long reportedTerm;
 
     /// The last other member that was seen to lead. Volatile: written by [#nodeStatus].
     private volatile @Nullable Leader former;
@@ -159,7 +167,9 @@ final class LockRecovery implements LockPeers {
     }
 
     private boolean ask(Member member, long term, boolean hasFailed) {
-        boolean isImpaired = gateway.conditions().isImpaired(member.id());
+        boolean isImpaired =
+                gateway.conditions().isImpaired(member.id())
+                        || gateway.conditions().isUnreliable(member.id());
         try {
             var _ =
                     link.progress(
@@ -177,19 +187,45 @@ final class LockRecovery implements LockPeers {
 
     @Override
     public void awaitOlderLeases(long term, Deadline end) {
-        var failed = failedLeader(term);
-        var early = Deadline.in(LockLease.WAIT_IF_REFUSED);
-        forOthers(member -> {
-            BooleanSupplier isOver =
-                    () ->
-                            electedTerm() != term
-                                    || hasLeftTermsBefore(member, term, end)
-                                    || (member.id().equals(failed)
-                                            && early.hasPassed()
-                                            && !end.hasPassed()
-                                            && ExitProbe.seemsDead(member));
-            var _ = end.awaitUninterruptibly(POLL, isOver);
-        });
+        var members = others();
+        members.forEach(member -> Thread.startVirtualThread(() -> askForLeases(member, term, end)));
+        var _ = end.awaitRoundTrip(() -> members.stream().noneMatch(one -> isAwaited(one, term)));
+    }
+
+    private boolean isAwaited(Member member, long term) {
+        return leaseTerms.getOrDefault(member.id().toString(), 0L) < term && electedTerm() == term;
+    }
+
+    private void askForLeases(Member member, long term, Deadline end) {
+        var early =
+                member.id().equals(failedLeader(term))
+                        ? Deadline.in(LockLease.WAIT_IF_REFUSED)
+                        : end;
+        do {
+            if (hasLeftTermsBefore(member, term, end)
+                    || (early.hasPassed() && ExitProbe.seemsDead(member))) {
+                noteLeases(member.id().toString(), term);
+            }
+        } while (isAwaited(member, term) && end.park(POLL));
+    }
+
+    @Override
+    public void noteLeases(String member, long term) {
+        leaseTerms.merge(member, term, Math::max);
+    }
+
+    @Override
+    public void reportLeases(LongPredicate hasLeftTermsBefore) {
+        var now = gateway.status();
+        if (now.term() <= reportedTerm || now.isLeader() || gateway.pullStatus() != null) {
+            return;
+        }
+        for (var member : others()) {
+            if (member.id().equals(now.leader()) && hasLeftTermsBefore.test(now.term())) {
+                reportedTerm = now.term();
+                link.recovery(member, 0).reportLeases(now.self().toString(), now.term());
+            }
+        }
     }
 
     private @Nullable MemberId failedLeader(long term) {

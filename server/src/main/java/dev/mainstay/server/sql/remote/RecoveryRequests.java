@@ -8,13 +8,14 @@ import dev.mainstay.statemachine.mvcc.Key;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// The requests of a new leader to the other members, and their answers. All travel as
+/// The requests between a new leader and the other members, and their answers. All travel as
 /// [Op#RECOVER]. A member of release 0.4 takes each for [#reclaim], and answers [#YES].
 ///
 /// A request throws [LostException] if the member does not answer in time.
 public final class RecoveryRequests {
     private static final int OLDER_LEASES = 'l';
     private static final int PAST_GRANTS = 'g';
+    private static final int LEASE_REPORT = 'r';
 
     private static final byte NO = 0;
     private static final byte YES = 1;
@@ -37,6 +38,11 @@ public final class RecoveryRequests {
     /// See [LocalLockOwners#hasLeftTermsBefore].
     public boolean hasLeftTermsBefore(long term) {
         return ask(out -> out.int64(term).int8(OLDER_LEASES)) == YES;
+    }
+
+    /// Gives the leader of `term` the answer to [#hasLeftTermsBefore] unasked. Does not wait.
+    public void reportLeases(String member, long term) {
+        stream.sendOneWay(Op.RECOVER, out -> out.int64(term).int8(LEASE_REPORT).text(member));
     }
 
     /// See [LeaderLocks#pastGrants].
@@ -68,6 +74,10 @@ public final class RecoveryRequests {
                     case CONFLICTING -> CONFLICT;
                     case UNKNOWN -> NO;
                 };
+            }
+            case LEASE_REPORT -> {
+                service.owners().noteLeases(in.text(), term);
+                yield YES;
             }
             default -> NO;
         };

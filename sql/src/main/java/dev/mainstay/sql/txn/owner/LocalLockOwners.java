@@ -51,6 +51,11 @@ public final class LocalLockOwners {
         this.locks = new LeaderLocks(store, locator, this, temp, heapLimit);
     }
 
+    /// See `LockPeers.noteLeases`.
+    public void noteLeases(String member, long term) {
+        store.lockPeers().noteLeases(member, term);
+    }
+
     public LeaderLocks locks() {
         return locks;
     }
@@ -84,6 +89,7 @@ public final class LocalLockOwners {
     public void followLeader() {
         locks.followTerm();
         all.forEach(OwnedLocks::followLeader);
+        store.lockPeers().reportLeases(this::hasLeftTermsBefore);
     }
 
     boolean acceptsGrantsOf(long term) {

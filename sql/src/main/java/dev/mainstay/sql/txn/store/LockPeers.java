@@ -5,6 +5,7 @@ import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.support.Deadline;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongPredicate;
 
 /// What the leader's lock table needs of the other members. The defaults suit a cluster of one.
 public interface LockPeers {
@@ -39,6 +40,13 @@ public interface LockPeers {
     /// Waits until no other member relies on an advisory lock of a term before `term`, or until
     /// `end`. Returns early if this node stops leading.
     default void awaitOlderLeases(long term, Deadline end) {}
+
+    /// Tells a new leader, once, that this node has left the terms before. The leader may be unable
+    /// to ask, as when this node's port is blocked. Called often; never blocks.
+    default void reportLeases(LongPredicate hasLeftTermsBefore) {}
+
+    /// Receives another member's [#reportLeases].
+    default void noteLeases(String member, long term) {}
 
     /// Asks the member that led in an earlier term whether it granted a conflicting lock.
     default PastGrants pastGrants(long term, Map<Key, Integer> locks) {
