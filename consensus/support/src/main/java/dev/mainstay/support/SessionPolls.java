@@ -1,10 +1,8 @@
 package dev.mainstay.support;
 
-import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 
 /// The pauses of polls that every session of a node may make at once, for example during an
 /// election. A thousand threads that each wake every 5 ms would take the processors from the work
@@ -58,22 +56,5 @@ public final class SessionPolls {
 
     public static void park(long nanos) {
         pause(nanos, LockSupport::parkNanos);
-    }
-
-    /// See [Deadline#park].
-    public static boolean park(Deadline end, Duration pause) {
-        boolean hasTime = !end.hasPassed();
-        pause(pause.toNanos(), nanos -> end.park(Duration.ofNanos(nanos)));
-        return hasTime;
-    }
-
-    /// See [Deadline#awaitUninterruptibly].
-    public static boolean await(Deadline end, Duration pause, BooleanSupplier condition) {
-        while (!condition.getAsBoolean()) {
-            if (!park(end, pause)) {
-                return false;
-            }
-        }
-        return true;
     }
 }

@@ -419,7 +419,7 @@ public final class LeaderLocks {
         private boolean acquire(LockRequest request, boolean isWaiting, long timeoutNanos) {
             if (request.isWaitForHolders() && isWaiting) {
                 // Later holders must see what the waiting session has committed on another node.
-                store.catchUp();
+                store.awaitCaughtUp();
             }
             assert !term.holdsBack(request)
                     : "term " + term.number + " is not ready for " + request;
