@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.security.GeneralSecurityException;
@@ -13,11 +14,12 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
+import java.util.stream.Stream;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 import javax.net.ssl.KeyManager;
@@ -44,7 +46,8 @@ public final class Tls {
     public static final int SESSION_SECONDS = 30;
 
     private static final char[] NO_PASSWORD = {};
-    private static final String SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
+    static final String SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
+    static final String CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
     private static final String ANY_USE = "2.5.29.37.0";
 
     /// @param clientCa the authorities of clients; null if clients need no certificate
@@ -85,21 +88,56 @@ public final class Tls {
     private final ReloadableTrustManager memberTrust;
     private final SSLContext context;
     private final SSLContext memberContext;
+    private final @Nullable String host;
+    private final InstantSource clock;
+
+    // Guarded by `this`.
     private List<FileTime> times;
+    private Content content;
 
-    /// The contents of the files at one moment.
-    private record Content(
-            X509ExtendedKeyManager keys,
-            ReloadableTrustManager.Trust all,
-            ReloadableTrustManager.Trust members) {}
+    /// Why the files are not in use; empty if they are.
+    private String refusal = "";
 
-    private Tls(Pems files) throws IOException, GeneralSecurityException {
+    /// Volatile: written under the monitor of this object.
+    private volatile Instant expiry;
+
+    /// Volatile: written by [#review].
+    private volatile List<String> warnings = List.of();
+
+    private record Own(List<X509Certificate> chain, X509ExtendedKeyManager keys) {}
+
+    private record Authorities(List<X509Certificate> members, List<X509Certificate> clients) {
+
+        List<X509Certificate> all() {
+            return Stream.concat(members.stream(), clients.stream()).toList();
+        }
+    }
+
+    /// The contents of the files.
+    private record Content(Own own, Authorities authorities, Revocations revoked) {
+
+        CertificateCheck check() {
+            return new CertificateCheck(
+                    own.chain, authorities.members, authorities.clients, revoked);
+        }
+
+        ReloadableTrustManager.Trust trustIn(List<X509Certificate> some)
+                throws IOException, GeneralSecurityException {
+            return new ReloadableTrustManager.Trust(trust(some), revoked);
+        }
+    }
+
+    private Tls(Pems files, @Nullable String host, InstantSource clock)
+            throws IOException, GeneralSecurityException {
         this.files = files;
+        this.host = host;
+        this.clock = clock;
         this.times = files.times();
-        var content = read(files);
-        keys = new ReloadableKeyManager(content.keys);
-        trust = new ReloadableTrustManager(content.all);
-        memberTrust = new ReloadableTrustManager(content.members);
+        content = read(files, readOwn(files));
+        expiry = content.check().expiry();
+        keys = new ReloadableKeyManager(content.own.keys);
+        trust = new ReloadableTrustManager(content.trustIn(content.authorities.all()));
+        memberTrust = new ReloadableTrustManager(content.trustIn(content.authorities.members));
         context = context(trust);
         memberContext = context(memberTrust);
     }
@@ -113,28 +151,32 @@ public final class Tls {
 
     /// @throws IOException with a message that names the file that is wrong
     public static Tls open(Pems files) throws IOException {
+        return open(files, null, InstantSource.system());
+    }
+
+    /// @param host the name by which members call this node; null if they use plain text
+    public static Tls open(Pems files, @Nullable String host, InstantSource clock)
+            throws IOException {
         try {
             // Read first, for a better error message than that of a missing modification time.
-            var _ = read(files);
-            return new Tls(files);
+            var _ = read(files, readOwn(files));
+            return new Tls(files, host, clock);
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot use " + files.certificate + ": " + e.getMessage(), e);
         }
     }
 
-    private static Content read(Pems files) throws IOException, GeneralSecurityException {
+    private static Own readOwn(Pems files) throws IOException, GeneralSecurityException {
         var chain = PemFiles.certificates(files.certificate);
-        var keys = keys(files, chain);
+        return new Own(chain, keys(files, chain));
+    }
+
+    private static Content read(Pems files, Own own) throws IOException {
         // Without an authority, all members must share the same certificate.
-        var clients = files.clientCa == null ? chain : PemFiles.certificates(files.clientCa);
+        var clients = files.clientCa == null ? own.chain : PemFiles.certificates(files.clientCa);
         var members = files.memberCa == null ? clients : PemFiles.certificates(files.memberCa);
-        var all = new ArrayList<>(members);
-        all.addAll(clients);
-        var revoked = Revocations.read(files, all);
-        return new Content(
-                keys,
-                new ReloadableTrustManager.Trust(trust(all), revoked),
-                new ReloadableTrustManager.Trust(trust(members), revoked));
+        var authorities = new Authorities(members, clients);
+        return new Content(own, authorities, Revocations.read(files, authorities.all()));
     }
 
     private static X509ExtendedKeyManager keys(Pems files, List<X509Certificate> chain)
@@ -163,7 +205,7 @@ public final class Tls {
         return trust(List.of(authority));
     }
 
-    private static X509ExtendedTrustManager trust(List<X509Certificate> trusted)
+    static X509ExtendedTrustManager trust(List<X509Certificate> trusted)
             throws IOException, GeneralSecurityException {
         var store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
@@ -175,31 +217,98 @@ public final class Tls {
         return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
     }
 
-    /// Reads the files again if one has changed. An error is logged, and the node keeps its current
-    /// certificates.
+    /// Reads the files again if one has changed. The node refuses files that would make its peers
+    /// refuse it, and tries them again at each call, because a certificate may become valid.
     public synchronized void reload() {
         try {
             var now = files.times();
-            if (now.equals(times)) {
+            if (now.equals(times) && refusal.isEmpty()) {
                 return;
             }
             times = now;
-            var content = read(files);
-            trust.change(content.all);
-            memberTrust.change(content.members);
-            keys.change(content.keys);
+            adopt(read(files, readOwn(files)));
+            refusal = "";
             LOG.info("reads its certificates again: {}", files.certificate);
         } catch (IOException | GeneralSecurityException e) {
-            LOG.warn("goes on with the certificates it had: {}", e.getMessage());
+            var reason =
+                    e instanceof NoSuchFileException
+                            ? "there is no file " + e.getMessage()
+                            : String.valueOf(e.getMessage());
+            if (!reason.equals(refusal)) {
+                LOG.warn("goes on with the certificates it had: {}", reason);
+            }
+            refusal = reason;
+            reloadTrust();
         }
     }
 
-    /// Returns when the first certificate of this node's chain expires.
+    /// Takes what is right in refused files, so that a bad certificate delays no revocation.
+    private void reloadTrust() {
+        try {
+            adopt(read(files, content.own));
+        } catch (IOException | GeneralSecurityException _) {
+            try {
+                adopt(
+                        new Content(
+                                content.own,
+                                content.authorities,
+                                Revocations.read(files, content.authorities.all())));
+            } catch (IOException | GeneralSecurityException e) {
+                LOG.debug("the revocation lists stay as they were", e);
+            }
+        }
+    }
+
+    /// Uses `next`, unless it has a kind of defect that the content in use does not have.
+    private void adopt(Content next) throws IOException, GeneralSecurityException {
+        var now = clock.instant();
+        var check = next.check();
+        var defects = check.defects(now, host);
+        defects.keySet().removeAll(content.check().defects(now, host).keySet());
+        if (next.own.chain.equals(content.own.chain)) {
+            // A list counts even if it revokes this node.
+            defects.remove(CertificateCheck.Defect.REVOKED);
+        }
+        if (!defects.isEmpty()) {
+            throw new CertificateException(String.join(", ", defects.values()));
+        }
+        trust.change(next.trustIn(next.authorities.all()));
+        memberTrust.change(next.trustIn(next.authorities.members));
+        keys.change(next.own.keys);
+        content = next;
+        expiry = check.expiry();
+    }
+
+    /// Renews the [#warnings], and writes the new ones to the journal.
+    ///
+    /// @param hasPeers whether the cluster has other members, which must accept the certificate
+    public synchronized void review(boolean hasPeers) {
+        var now = clock.instant();
+        var check = content.check();
+        var found = new ArrayList<>(check.renewals(now));
+        for (var defect : check.defects(now, hasPeers ? host : null).values()) {
+            found.add("has a bad certificate: " + defect);
+        }
+        found.stream()
+                .filter(warning -> !warnings.contains(warning))
+                .forEach(warning -> LOG.warn("this node {}", warning));
+        if (!refusal.isEmpty()) {
+            found.add(
+                    "has refused its new certificate files, and uses the old ones until it"
+                        + " restarts: "
+                            + refusal);
+        }
+        warnings = List.copyOf(found);
+    }
+
+    /// Returns the warnings for `ha.health`. Never blocks.
+    public List<String> warnings() {
+        return warnings;
+    }
+
+    /// Returns when this node's certificate or the first of its issuers expires.
     public Instant expiry() {
-        return Arrays.stream(Objects.requireNonNull(keys.getCertificateChain("node")))
-                .map(certificate -> certificate.getNotAfter().toInstant())
-                .min(Instant::compareTo)
-                .orElseThrow();
+        return expiry;
     }
 
     /// Returns the context, which stays the same object across reloads.
@@ -254,13 +363,14 @@ public final class Tls {
     /// Returns whether a chain belongs to a member. If one authority signs for both, a client-only
     /// certificate does not.
     public boolean isMember(X509Certificate[] chain) {
-        return (hasMemberAuthority() || mayServe(chain[0])) && isTrusted(chain, memberTrust);
+        return (hasMemberAuthority() || allows(chain[0], SERVER_AUTH))
+                && isTrusted(chain, memberTrust);
     }
 
-    private static boolean mayServe(X509Certificate certificate) {
+    static boolean allows(X509Certificate certificate, String use) {
         try {
             var uses = certificate.getExtendedKeyUsage();
-            return uses == null || uses.contains(SERVER_AUTH) || uses.contains(ANY_USE);
+            return uses == null || uses.contains(use) || uses.contains(ANY_USE);
         } catch (CertificateException e) {
             return false;
         }

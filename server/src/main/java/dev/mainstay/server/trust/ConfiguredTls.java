@@ -10,6 +10,7 @@ import dev.mainstay.server.security.OperatorKey;
 import dev.mainstay.server.security.Tls;
 import dev.mainstay.server.security.hba.HbaFile;
 import java.io.IOException;
+import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -71,7 +72,9 @@ public final class ConfiguredTls {
                             security.clientCa(),
                             security.memberCa(),
                             security.revoked(),
-                            CertificateAuthority.open(config.directory()).revoked().path()));
+                            CertificateAuthority.open(config.directory()).revoked().path()),
+                    security.areMembersEncrypted() ? config.advertise().host() : null,
+                    InstantSource.system());
         } catch (IOException e) {
             throw new CannotStartException("TLS: " + e.getMessage(), e);
         }

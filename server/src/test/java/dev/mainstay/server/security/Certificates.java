@@ -11,6 +11,8 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
+import java.util.HashMap;
+import java.util.Map;
 import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.ASN1Encodable;
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;
@@ -36,17 +38,30 @@ public final class Certificates {
 
     public Certificates(Path folder) {
         this.folder = folder;
-        write("ca", authority, Extension.basicConstraints, new BasicConstraints(true));
+        write(
+                "ca",
+                authority,
+                -1,
+                90,
+                Map.of(Extension.basicConstraints, new BasicConstraints(true)));
     }
 
     /// Signed by the authority.
     public Tls.Pems issue(String name) {
+        return issue(name, -1, 90, Map.of());
+    }
+
+    /// Issues a certificate that is valid between two days, which count from now.
+    Tls.Pems issue(
+            String name, int fromDay, int toDay, Map<ASN1ObjectIdentifier, ASN1Encodable> more) {
         var hosts =
                 new GeneralName[] {
                     new GeneralName(GeneralName.iPAddress, "127.0.0.1"),
                     new GeneralName(GeneralName.dNSName, "localhost")
                 };
-        write(name, newKeys(), Extension.subjectAlternativeName, new GeneralNames(hosts));
+        var extensions = new HashMap<>(more);
+        extensions.putIfAbsent(Extension.subjectAlternativeName, new GeneralNames(hosts));
+        write(name, newKeys(), fromDay, toDay, extensions);
         return new Tls.Pems(file(name + ".crt"), file(name + ".key"), file("ca.crt"));
     }
 
@@ -63,21 +78,28 @@ public final class Certificates {
     }
 
     private void write(
-            String name, KeyPair keys, ASN1ObjectIdentifier extension, ASN1Encodable value) {
+            String name,
+            KeyPair keys,
+            int fromDay,
+            int toDay,
+            Map<ASN1ObjectIdentifier, ASN1Encodable> extensions) {
         var now = Instant.now();
         try {
-            var certificate =
+            var builder =
                     new JcaX509v3CertificateBuilder(
-                                    new X500Principal("CN=ca"),
-                                    new BigInteger(64, new SecureRandom()),
-                                    Date.from(now.minus(DAY)),
-                                    Date.from(now.plus(DAY.multipliedBy(90))),
-                                    new X500Principal("CN=" + name),
-                                    keys.getPublic())
-                            .addExtension(extension, false, value)
-                            .build(
-                                    new JcaContentSignerBuilder("SHA384withECDSA")
-                                            .build(authority.getPrivate()));
+                            new X500Principal("CN=ca"),
+                            new BigInteger(64, new SecureRandom()),
+                            Date.from(now.plus(DAY.multipliedBy(fromDay))),
+                            Date.from(now.plus(DAY.multipliedBy(toDay))),
+                            new X500Principal("CN=" + name),
+                            keys.getPublic());
+            for (var extension : extensions.entrySet()) {
+                builder.addExtension(extension.getKey(), false, extension.getValue());
+            }
+            var certificate =
+                    builder.build(
+                            new JcaContentSignerBuilder("SHA384withECDSA")
+                                    .build(authority.getPrivate()));
             Files.createDirectories(folder);
             Files.writeString(
                     file(name + ".crt"), PemFiles.text("CERTIFICATE", certificate.getEncoded()));
