@@ -465,6 +465,25 @@ class SecondSiteTest implements RecoveryProgress {
         c.awaitSql(VALUES, "1,2,3");
     }
 
+    @Test
+    @Tag("long")
+    void aStandby_whoseArchiveGetsNothing_saysSo_untilThePrimaryWritesAgain() throws Exception {
+        var a = primary(1).getFirst();
+        var url = archive(a);
+        var c = standbyOfArchive(url);
+        c.awaitSql(HEALTH, "standby");
+
+        stop(a);
+        var _ = awaitStatus(c, "archive_warning", text -> text.contains("has received nothing"));
+        c.awaitSql(HEALTH, "critical");
+        start(a);
+        c.awaitSql(HEALTH, "standby");
+
+        a.sql("ALTER SYSTEM SET ha.archive = '" + url + "-moved'");
+        var _ = awaitStatus(c, "archive_warning", text -> text.contains("ha.archive was changed"));
+        c.awaitSql(HEALTH, "critical");
+    }
+
     /// Plays a stopped primary whose port does not answer, and which still renews its idle mark.
     private static void assertSilentPrimaryIsNoticed(
             InProcessNode primary, InProcessNode standby, String url, String name)

@@ -43,12 +43,16 @@ final class SiteCommand {
                 "role         %s, timeline %s"
                         .formatted(status.get("role"), status.get("timeline")));
         Terminal.print("last commit  " + position(status, ""));
-        boolean isLive = SiteTarget.is(status, "is_live");
+        var warning = status.getOrDefault("archive_warning", "");
+        boolean isLive = SiteTarget.is(status, "is_live") && warning.isEmpty();
         if ("standby".equals(status.get("role"))) {
             var waiting = SiteTarget.is(status, "is_copying") ? "copying" : "out of touch";
             Terminal.print(
                     "follows      %s (%s)"
                             .formatted(status.get("sources"), isLive ? "streaming" : waiting));
+            if (!warning.isEmpty()) {
+                Terminal.print("warning      this site " + warning);
+            }
             if (number(status, "primary_micros") != 0) {
                 Terminal.print(
                         "primary      %s, %d bytes ahead"

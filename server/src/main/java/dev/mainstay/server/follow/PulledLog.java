@@ -45,6 +45,7 @@ public final class PulledLog implements ReplicatedLog {
 
     private static final long WATCH_MILLIS = 200;
     private static final long UPKEEP_MILLIS = 1_000;
+    private static final long ARCHIVE_MILLIS = 3_000;
     private static final Duration READ_INDEX_TIMEOUT = Duration.ofSeconds(2);
 
     /// How long the last leader counts as known, while no upstream is live.
@@ -56,6 +57,7 @@ public final class PulledLog implements ReplicatedLog {
     private final LogListener listener;
     private final Replayer replayer;
     private final Puller puller;
+    private final ArchiveWatch archive;
     private final ReadIndexRounds rounds;
     private final CascadingReplicas cascading;
     private final SettingCache<Timelines> timelines;
@@ -88,6 +90,7 @@ public final class PulledLog implements ReplicatedLog {
         DurableFiles.syncDirectory(parts.settings().directory());
         parts.identity().consumeBootstrap();
         puller = new Puller(parts, replayer, this::onProgress);
+        archive = new ArchiveWatch(parts);
         rounds =
                 new ReadIndexRounds(
                         new PrimaryLeader(self, parts.file(), this::primaryLeader),
@@ -106,6 +109,7 @@ public final class PulledLog implements ReplicatedLog {
         var watch = new UpstreamWatch(parts, puller);
         repeat("pull", 0, puller::run);
         repeat("pull-upkeep", UPKEEP_MILLIS, replayer::runUpkeep);
+        repeat("archive-watch", ARCHIVE_MILLIS, archive::check);
         repeat(
                 "upstream-watch",
                 WATCH_MILLIS,
@@ -264,6 +268,16 @@ public final class PulledLog implements ReplicatedLog {
                 : heard.state().id();
     }
 
+    /// Returns the warning that this node's archive gets nothing any more, if that is so.
+    public List<String> archiveWarnings() {
+        var problem = archive.problem();
+        return problem.isEmpty() ? List.of() : List.of(problem);
+    }
+
+    private boolean isStreaming() {
+        return puller.isLive() && archive.problem().isEmpty();
+    }
+
     @Override
     public PullStatus pullStatus() {
         var following = parts.file().get();
@@ -279,7 +293,7 @@ public final class PulledLog implements ReplicatedLog {
                 heard.from().candidate().isOutside() && heard.from().probe() != null
                         ? "primary/" + id.name()
                         : id.name();
-        return new PullStatus(isStandby, name, address.orElse(null), puller.isLive(), isServing);
+        return new PullStatus(isStandby, name, address.orElse(null), isStreaming(), isServing);
     }
 
     @Override
@@ -342,7 +356,7 @@ public final class PulledLog implements ReplicatedLog {
     public Map<String, Double> gauges() {
         return Map.of(
                 "disk.full", isDiskFull() ? 1.0 : 0.0,
-                "upstream.streaming", puller.isLive() ? 1.0 : 0.0,
+                "upstream.streaming", isStreaming() ? 1.0 : 0.0,
                 "upstream.lag.bytes",
                         (double)
                                 Math.max(
@@ -413,6 +427,7 @@ public final class PulledLog implements ReplicatedLog {
             for (var thread : threads) {
                 thread.join();
             }
+            archive.close();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -150,6 +150,10 @@ public final class SiteService {
                 "is_live",
                 Boolean.toString(
                         own.state().isLive() && !gateway.isStarting() && !node.isChanging()));
+        var pulled = node.pulled;
+        status.put(
+                "archive_warning",
+                pulled == null ? "" : String.join("; ", pulled.archiveWarnings()));
         status.put("is_copying", Boolean.toString(own.isCopying()));
         status.put("diverged", node.images().newestDiverged().map(Path::toString).orElse(""));
         var following = own.following();

@@ -140,6 +140,20 @@ public final class ArchiveFolder {
                 segmentsAfter(-1), backups, marks, listPairs(Gap.FOLDER, Gap::new));
     }
 
+    /// Returns the time of the newest [IdleMark], which a leader renews within every
+    /// `archive_timeout`; 0 if there is none.
+    public long markedMicros() throws IOException {
+        return listPairs(IdleMark.FOLDER, IdleMark::new).stream()
+                .mapToLong(IdleMark::untilMicros)
+                .max()
+                .orElse(0);
+    }
+
+    /// Returns whether the cluster stopped writing here at `lsn`, because `ha.archive` was changed.
+    public boolean isLeftAt(long lsn) throws IOException {
+        return TimelineHistory.read(this).leftLsn() == lsn;
+    }
+
     /// Like [#list], without the base backups that lack a file or whose manifest is damaged.
     public FolderListing listWhole() throws IOException {
         var all = list();
