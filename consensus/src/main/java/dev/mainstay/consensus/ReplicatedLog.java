@@ -135,6 +135,12 @@ public interface ReplicatedLog extends AutoCloseable {
     /// Returns at once.
     default void replaceState() {}
 
+    /// Returns whether the leader's log differs from an entry that this member knows to be
+    /// committed, as after a majority was put back to old data. This member cannot follow then.
+    default boolean isContradicted() {
+        return false;
+    }
+
     /// Returns the time since this follower last heard from its leader, or -1 if it follows none.
     default long leaderSilentMillis() {
         return -1;

@@ -58,11 +58,23 @@ final class GroupGuards implements PeerRequests {
         var guard = of(request.getServerRequest());
         var offer = LeaseFields.of(request);
         if (offer == null) {
-            return guard.append(request);
+            return append(guard, request);
         }
         var leases = hooks.leases();
         leases.received(request.getLeaderTerm(), offer);
-        return guard.append(request).thenApply(reply -> LeaseFields.with(reply, leases.answer()));
+        return append(guard, request).thenApply(reply -> LeaseFields.with(reply, leases.answer()));
+    }
+
+    private CompletableFuture<AppendEntriesReplyProto> append(
+            GroupGuard guard, AppendEntriesRequestProto request) {
+        hooks.leaderHeard(request.getLeaderTerm());
+        return guard.append(request)
+                .thenApply(reply -> {
+                    if (reply.getResult() == AppendEntriesReplyProto.AppendResult.INCONSISTENCY) {
+                        hooks.appendRefused(request);
+                    }
+                    return reply;
+                });
     }
 
     @Override
@@ -132,6 +144,7 @@ final class GroupGuards implements PeerRequests {
     @Override
     public InstallSnapshotReplyProto install(InstallSnapshotRequestProto request)
             throws IOException {
+        hooks.leaderHeard(request.getLeaderTerm());
         return of(request.getServerRequest()).install(request);
     }
 }

@@ -10,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
@@ -56,6 +57,12 @@ public final class MainstayRpc implements RpcType {
 
         /// Reports a leader's commit index, which may be beyond this member's log.
         void committed(long index);
+
+        /// See [LeaderRequests#heard].
+        default void leaderHeard(long term) {}
+
+        /// See [LeaderRequests#refused].
+        default void appendRefused(AppendEntriesRequestProto request) {}
 
         /// Reports that this leader has begun to track a follower.
         void appending(FollowerInfo follower);

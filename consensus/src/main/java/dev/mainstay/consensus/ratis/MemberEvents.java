@@ -28,6 +28,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -79,6 +80,7 @@ final class MemberEvents
     private final Checkpoints checkpoints;
     private final CheckpointInstaller installs;
     private final MemberRemoval removal;
+    private final LeaderRequests leaderRequests;
     private final Host host;
     private final MetadataCopy vote;
     private final MetadataCopy configuration;
@@ -124,6 +126,8 @@ final class MemberEvents
         this.checkpoints = checkpoints;
         this.installs = installs;
         this.removal = removal;
+        this.leaderRequests =
+                new LeaderRequests(host::current, AdoptedIndex.in(plan.settings().directory()));
         this.host = host;
         this.vote = MetadataCopy.vote(plan.identity(), plan.testHooks().disk());
         this.configuration = MetadataCopy.configuration(plan.identity());
@@ -242,6 +246,20 @@ final class MemberEvents
     /// Returns the highest commit index that any leader has reported.
     long committed() {
         return committed.get();
+    }
+
+    @Override
+    public void leaderHeard(long term) {
+        leaderRequests.heard(term);
+    }
+
+    @Override
+    public void appendRefused(AppendEntriesRequestProto request) {
+        leaderRequests.refused(request);
+    }
+
+    LeaderRequests leaderRequests() {
+        return leaderRequests;
     }
 
     @Override
@@ -447,6 +465,7 @@ final class MemberEvents
     @Override
     public void installed() {
         installs.installed();
+        leaderRequests.installed();
     }
 
     @Override

@@ -339,8 +339,12 @@ public final class RatisLog implements ReplicatedLog {
 
     @Override
     public long leaderSilentMillis() {
-        var server = lifecycle.current();
-        return server == null ? -1 : server.leaderSilentMillis();
+        return events.leaderRequests().silentMillis();
+    }
+
+    @Override
+    public boolean isContradicted() {
+        return events.leaderRequests().isContradicted();
     }
 
     @Override
