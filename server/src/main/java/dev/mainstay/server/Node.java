@@ -201,7 +201,7 @@ public final class Node implements AutoCloseable {
                 core.log::commitAwaited,
                 core.log::leaderSilentMillis,
                 core.log::offer,
-                core.log::replaceState,
+                core.diverged::requestReplacement,
                 core.links::isFetching,
                 core.log::gauges,
                 core.clocks,
@@ -345,6 +345,8 @@ public final class Node implements AutoCloseable {
         core.addJobs(jobs);
         jobs.everywhere("hold log for archive", archiver::runUpkeep).every(Duration.ofMillis(500));
         if (tls != null) {
+            tls.review(hasPeers());
+            gateway.conditions().addCheck(tls::warnings);
             jobs.everywhere("reload certificates", this::recheckCertificates)
                     .every(Duration.ofSeconds(10));
             jobs.everywhere(
@@ -359,10 +361,15 @@ public final class Node implements AutoCloseable {
         return sql.leads();
     }
 
+    private boolean hasPeers() {
+        return gateway.membership().members().size() > 1;
+    }
+
     /// Reloads the TLS files, and closes connections whose client certificate is no longer trusted.
     private void recheckCertificates() {
         if (tls != null) {
             tls.reload();
+            tls.review(hasPeers());
             grpc.closeUntrusted();
             sql.closeUntrusted();
         }

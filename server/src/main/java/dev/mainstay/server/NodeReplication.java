@@ -76,6 +76,7 @@ final class NodeReplication {
     final ConditionMonitor conditions;
     final LocalSource source;
     final IncompleteState incomplete;
+    final DivergedState diverged = new DivergedState(this);
     final CopyWatch copies = new CopyWatch();
     private final SiteService sites;
     private final SiteNode site;
@@ -149,7 +150,6 @@ final class NodeReplication {
         LOG.info("consistent recovery state reached at {}", machine.store().position());
         exposure.recheck(config, machine.store());
         incomplete.warnings().forEach(warning -> LOG.warn("this node {}", warning));
-        gateway.conditions().addCheck(incomplete::warnings);
     }
 
     private PeerLinks openLinks(GrpcPort grpc) {
@@ -220,6 +220,11 @@ final class NodeReplication {
         }
     }
 
+    /// Asks a member to describe itself. Returns nothing if it does not answer.
+    Optional<Probe> probe(Member member) {
+        return Probe.start(links.channel(member), Probe.Request.of(identity.group())).join();
+    }
+
     private void checkFormat() throws CannotStartException {
         var refusal = FormatGate.refusal(machine.store());
         if (refusal != null) {
@@ -271,6 +276,14 @@ final class NodeReplication {
         jobs.everywhere("compare clocks", clocks::run).every(clocks::pause);
         jobs.everywhere("delete old checkpoints", this::deleteOldCheckpoints).every(rarely);
         jobs.everywhere("publish addresses", this::publishAddresses).every(rarely);
+        jobs.everywhere("check own address", new ChangedAddress(this)::check)
+                .every(Duration.ofSeconds(3));
+        jobs.everywhere("keep diverged data", diverged::runUpkeep).mayRunLong();
+        gateway.conditions().addCheck(diverged::warnings);
+        gateway.conditions().addCheck(incomplete::warnings);
+        if (log instanceof PulledLog pulled) {
+            gateway.conditions().addCheck(pulled::archiveWarnings);
+        }
         jobs.everywhere("watch other site", this::watchOtherSite)
                 .every(Duration.ofMillis(100))
                 .mayRunLong();

@@ -110,9 +110,11 @@ final class ServerProcess {
     }
 
     /// Starts the node with a new journal.
-    void start() throws IOException {
+    void start(String... options) throws IOException {
+        var line = command("server");
+        line.addAll(List.of(options));
         process =
-                new ProcessBuilder(command("server"))
+                new ProcessBuilder(line)
                         .redirectErrorStream(true)
                         .redirectOutput(folder.resolve("journal").toFile())
                         .start();

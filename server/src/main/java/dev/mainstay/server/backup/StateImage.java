@@ -186,6 +186,9 @@ public final class StateImage {
                         StandardOpenOption.WRITE)) {
             BackupFile.write(header, image, Channels.newOutputStream(channel));
             channel.force(true);
+        } catch (IOException e) {
+            Files.deleteIfExists(partial);
+            throw e;
         }
         Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
         DurableFiles.syncDirectory(Objects.requireNonNull(file.getParent()));

@@ -50,6 +50,7 @@ public final class DigestCheck implements Feed.Listener {
     private long answered;
     private long askedNanos = System.nanoTime();
     private long askedRevision;
+    private boolean hasDiffered;
 
     /// The log index up to which this member's state is already known to have diverged. Earlier
     /// checks are ignored, because the log may be replayed with them in it.
@@ -103,15 +104,17 @@ public final class DigestCheck implements Feed.Listener {
         var own = checkIndex <= knownUpTo ? null : agreesWithMajority(checkIndex);
         if (Boolean.TRUE.equals(own)) {
             gateway.setDiverged(false);
+            hasDiffered = false;
         } else if (Boolean.FALSE.equals(own)) {
             gateway.setDiverged(true);
+            hasDiffered = true;
             knownUpTo = newest();
             LOG.error(
                     "what this member held at log index {} is not what the others held",
                     checkIndex);
             onDivergence.run();
         }
-        if (gateway.isDiverged() && System.nanoTime() - askedNanos > AGAIN_NANOS) {
+        if (hasDiffered && System.nanoTime() - askedNanos > AGAIN_NANOS) {
             askedNanos = System.nanoTime();
             put(QUESTION, String.valueOf(newest()));
         }

@@ -14,6 +14,7 @@ import dev.mainstay.statemachine.command.Command.PutSetting;
 import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.support.Deadline;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,11 @@ import org.jspecify.annotations.Nullable;
 public final class EventLog {
 
     private static final String PREFIX = "event.";
+
+    /// A diverged member writes its own event, and cannot know the next number. Releases up to 0.4
+    /// do not know that kind of event, and do not read these settings.
+    private static final String DIVERGED = "diverged.";
+
     private static final int KEPT = 1_000;
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
@@ -123,7 +129,10 @@ public final class EventLog {
         boolean hasGrown = status.last().value() > lastIndex;
         lastIndex = status.last().value();
         var leader = status.leader();
-        if (leader != null && (silent >= 0 || hasGrown)) {
+        // The next leader's first message must not count for the old leader.
+        if (leader != null
+                && (silent >= 0 || hasGrown)
+                && gateway.status().term() == status.term()) {
             leaderHistory.noteLeader(leader.name(), status.term(), Math.max(0, silent) * 1_000);
         } else if (status.role() == Role.CANDIDATE) {
             leaderHistory.noteElection();
@@ -292,10 +301,44 @@ public final class EventLog {
     /// Like [#all()], for callers that have only a gateway.
     public static List<Event> all(Gateway gateway) {
         try (var view = gateway.store().openReadView()) {
-            return view.settings(PREFIX).stream()
-                    .map(stored -> LoggedEvent.decode(stored.value()).event())
-                    .toList();
+            var events = new ArrayList<Event>();
+            view.settings(PREFIX)
+                    .forEach(stored -> events.add(LoggedEvent.decode(stored.value()).event()));
+            for (var stored : view.settings(DIVERGED)) {
+                var event = LoggedEvent.decode(stored.value()).event();
+                events.add(
+                        (int)
+                                events.stream()
+                                        .takeWhile(other -> other.micros() <= event.micros())
+                                        .count(),
+                        event);
+            }
+            return events;
         }
+    }
+
+    /// Returns the event that this member's state has diverged now.
+    public static Event diverged(Gateway gateway, String detail) {
+        var status = gateway.status();
+        return new Event(
+                gateway.clock().micros() - EPOCH_MICROS,
+                Kind.DIVERGED,
+                status.self().name(),
+                status.term(),
+                detail,
+                null);
+    }
+
+    /// Sends an event of [#diverged] to the leader, and does not wait. Repeating this is harmless.
+    ///
+    /// @param since a revision of the leader, because this member's own may be of another history
+    public static void sendDiverged(Gateway gateway, Event event, long since) {
+        var name = DIVERGED + HexFormat.of().toHexDigits(event.micros()) + "." + event.member();
+        var value = new LoggedEvent(event, Map.of(), Map.of()).encode();
+        gateway.write(
+                new PutSetting(gateway.newId(), since, name, value, null),
+                Deadline.in(TIMEOUT),
+                _ -> {});
     }
 
     private @Nullable LoggedEvent newest() {

@@ -487,7 +487,7 @@ public final class GroupGateway implements Gateway {
 
     @Override
     public boolean isDiverged() {
-        return isDiverged;
+        return isDiverged || parts().dependencies.log.isContradicted();
     }
 
     @Override

@@ -24,7 +24,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -55,8 +54,6 @@ public final class GroupMembers implements Members {
     private final Map<MemberId, Downstream> downstreams = new ConcurrentHashMap<>();
     private final Self self;
     private final SecureRandom random = new SecureRandom();
-
-    private final AtomicBoolean hasWarned = new AtomicBoolean();
 
     GroupMembers(
             ReplicatedLog log,
@@ -387,28 +384,12 @@ public final class GroupMembers implements Members {
     @Override
     public void publish(Member own) throws LogOperationException, InterruptedException {
         var known = find(own.id().number());
-        if (known.isPresent() && !known.get().raftAddress().equals(own.raftAddress())) {
-            warnOfAddress(known.get(), own);
-        }
         if (known.isPresent()
                 && !known.get().equals(own)
                 && known.get().raftAddress().equals(own.raftAddress())
                 && leadership.leader().isPresent()) {
             change(own, own.id(), UPDATE_TIMEOUT);
             LOG.info("the others know that this member is reached at {} now", own.grpcAddress());
-        }
-    }
-
-    /// Warns only the first time, however often it is called.
-    private void warnOfAddress(Member known, Member own) {
-        if (hasWarned.compareAndSet(false, true)) {
-            LOG.warn(
-                    "the others look for this member at {}, and it listens at {}: etcdctl member"
-                            + " update {} --peer-urls=http://{}",
-                    known.raftAddress(),
-                    own.raftAddress(),
-                    HexFormat.of().toHexDigits(own.id().number()),
-                    own.raftAddress());
         }
     }
 

@@ -295,7 +295,7 @@ public final class Tls {
         if (!refusal.isEmpty()) {
             found.add(
                     "has refused its new certificate files, and uses the old ones until it"
-                        + " restarts: "
+                            + " restarts: "
                             + refusal);
         }
         warnings = List.copyOf(found);

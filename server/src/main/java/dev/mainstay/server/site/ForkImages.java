@@ -40,21 +40,34 @@ public record ForkImages(Path directory, long cluster, Supplier<Store> store)
 
     @Override
     public void saveDiverged() throws IOException {
+        LOG.warn(
+                "this node's history has parted from its primary's. Its data are kept in {}, which"
+                        + " mainstay restore opens",
+                saveCopy(0));
+    }
+
+    /// Writes the state as a backup into the data directory, and returns the file.
+    ///
+    /// @param reserveBytes the space that must stay free
+    public Path saveCopy(long reserveBytes) throws IOException {
         var now = store.get();
         var file =
                 directory.resolve(
                         "diverged-%d-%d.backup"
                                 .formatted(Timelines.of(now).number(), now.position().index()));
         var image = checkpoint();
-        try {
+        try (var parts = Files.list(image)) {
+            long needed = reserveBytes + parts.mapToLong(part -> part.toFile().length()).sum();
+            if (Files.getFileStore(directory).getUsableSpace() < needed) {
+                throw new IOException(
+                        "a copy of the diverged data needs %d MB of free space"
+                                .formatted((needed >> 20) + 1));
+            }
             StateImage.writeBackup(image, cluster, file);
         } finally {
             DurableFiles.deleteTree(image);
         }
-        LOG.warn(
-                "this node's history has parted from its primary's. Its data are kept in {}, which"
-                        + " mainstay restore opens",
-                file);
+        return file;
     }
 
     /// Returns the newest backup that [#saveDiverged] has written.

@@ -93,7 +93,7 @@ public final class SqlServer implements AutoCloseable {
     /// @param commitAwaited see [dev.mainstay.consensus.ReplicatedLog#commitAwaited]
     /// @param silentMillis see [dev.mainstay.consensus.ReplicatedLog#leaderSilentMillis]
     /// @param offer see [dev.mainstay.consensus.ReplicatedLog#offer]
-    /// @param renew see [dev.mainstay.consensus.ReplicatedLog#replaceState]
+    /// @param renew has this node's state replaced, because it has diverged
     /// @param isCopying whether this node is fetching a checkpoint from the leader
     /// @param gauges the log's metrics
     public record Dependencies(

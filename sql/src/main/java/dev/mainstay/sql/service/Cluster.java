@@ -292,6 +292,7 @@ public interface Cluster {
         JOINED,
         LEFT,
         SETTING,
+        DIVERGED,
         OTHER;
 
         public String label() {
