@@ -20,7 +20,16 @@ public final class NodeSql {
     ///
     /// @param endpoint the node's gRPC address
     public static Optional<String> value(String endpoint, String query) {
-        try (var connection = connect(endpoint);
+        return value(endpoint, "", query);
+    }
+
+    /// Works like [#value], but reads the node's own data whatever `ha.read_leases` says.
+    public static Optional<String> localValue(String endpoint, String query) {
+        return value(endpoint, "&options=-c%20ha.read_mode%3Dlocal", query);
+    }
+
+    private static Optional<String> value(String endpoint, String parameters, String query) {
+        try (var connection = connect(endpoint, parameters);
                 var statement = connection.createStatement();
                 var rows = statement.executeQuery(query)) {
             return rows.next() ? Optional.ofNullable(rows.getString(1)) : Optional.empty();
@@ -33,7 +42,7 @@ public final class NodeSql {
     ///
     /// @param endpoint the node's gRPC address
     public static void execute(String endpoint, String... texts) throws SQLException {
-        try (var connection = connect(endpoint);
+        try (var connection = connect(endpoint, "");
                 var statement = connection.createStatement()) {
             for (var text : texts) {
                 statement.execute(text);
@@ -41,9 +50,10 @@ public final class NodeSql {
         }
     }
 
-    private static Connection connect(String endpoint) throws SQLException {
+    private static Connection connect(String endpoint, String parameters) throws SQLException {
         return DriverManager.getConnection(
                 "jdbc:postgresql://%s/postgres?user=postgres&connectTimeout=2&socketTimeout=5"
-                        .formatted(address(endpoint)));
+                                .formatted(address(endpoint))
+                        + parameters);
     }
 }

@@ -80,7 +80,7 @@ final class LoneRestart {
 
         private Optional<Boolean> isShown() {
             var query = "select count(*) from pg_namespace where nspname = '%s'".formatted(schema);
-            return NodeSql.value(endpoint, query).map("1"::equals);
+            return NodeSql.localValue(endpoint, query).map("1"::equals);
         }
     }
 }

@@ -10,6 +10,7 @@ import dev.mainstay.jepsen.workload.WorkloadTarget;
 import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -30,6 +31,10 @@ final class RunDriver {
 
     /// The faults after which a node may log a disk error and exit.
     private static final List<String> BAD_DISKS = List.of("disk/full", "disk/sync-error");
+
+    /// The first calls of all workloads keep the cold JVMs of a small machine busy for half a
+    /// minute.
+    private static final Duration WARM_UP_PER_WORKLOAD = Duration.ofSeconds(2);
 
     private final Arena arena;
     private final RunPlan task;
@@ -146,10 +151,15 @@ final class RunDriver {
         var crew = new Workers();
         Map<String, String> left;
         try {
-            for (var workload : begun) {
-                for (var worker : workload.workers(site)) {
-                    crew.start(workload.name(), worker);
-                }
+            var first = begun.stream().filter(workload -> !workload.needsWarmNodes()).toList();
+            var later = begun.stream().filter(Workload::needsWarmNodes).toList();
+            start(first, site, crew);
+            if (!later.isEmpty()) {
+                var _ =
+                        stop.await(
+                                WARM_UP_PER_WORKLOAD.toMillis() * first.size(),
+                                TimeUnit.MILLISECONDS);
+                start(later, site, crew);
             }
             phase = Phase.FAULTS;
             left = faults(recorder);
@@ -164,6 +174,14 @@ final class RunDriver {
         finish(begun, site);
         members = task.members().apply(endpoints());
         return left;
+    }
+
+    private static void start(List<Workload> workloads, WorkloadTarget site, Workers crew) {
+        for (var workload : workloads) {
+            for (var worker : workload.workers(site)) {
+                crew.start(workload.name(), worker);
+            }
+        }
     }
 
     /// Begins the workloads, and returns those that began successfully.

@@ -36,6 +36,11 @@ final class ProgressWorkload implements Workload {
         return "a healthy majority commits within 8 s, and names a lasting fault within 15 s";
     }
 
+    @Override
+    public boolean needsWarmNodes() {
+        return true;
+    }
+
     private static String table(WorkloadTarget site) {
         return SqlText.name(site, "progress");
     }

@@ -28,6 +28,12 @@ public interface Workload {
         return false;
     }
 
+    /// Returns whether the workload limits waits, and so starts only when the others have warmed
+    /// up.
+    default boolean needsWarmNodes() {
+        return false;
+    }
+
     /// Returns a variant for a shared cluster, which does nothing that other users could notice.
     default Workload harmless() {
         return this;
