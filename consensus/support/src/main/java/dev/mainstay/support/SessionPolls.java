@@ -19,11 +19,6 @@ public final class SessionPolls {
 
     private static final AtomicInteger PAUSING = new AtomicInteger();
 
-    /// A wait with a timeout.
-    public interface Pause<E extends Exception> {
-        void run(long nanos) throws E;
-    }
-
     /// A wait with a timeout, which returns whether it has succeeded.
     public interface Attempt {
         boolean run(long nanos) throws InterruptedException;
@@ -40,10 +35,10 @@ public final class SessionPolls {
         }
     }
 
-    /// Runs a wait with a timeout of `nanos`, or with a longer one.
-    public static <E extends Exception> void pause(long nanos, Pause<E> pause) throws E {
+    /// Parks for `nanos`, or longer.
+    public static void park(long nanos) {
         try {
-            pause.run(stretch(nanos, PAUSING.incrementAndGet()));
+            LockSupport.parkNanos(stretch(nanos, PAUSING.incrementAndGet()));
         } finally {
             PAUSING.decrementAndGet();
         }
@@ -52,9 +47,5 @@ public final class SessionPolls {
     static long stretch(long nanos, int threads) {
         long wanted = Math.max(nanos * threads / FEW, (threads - FEW) * NANOS_PER_THREAD);
         return Math.max(nanos, Math.min(wanted, STRETCHED_NANOS_MAX));
-    }
-
-    public static void park(long nanos) {
-        pause(nanos, LockSupport::parkNanos);
     }
 }
