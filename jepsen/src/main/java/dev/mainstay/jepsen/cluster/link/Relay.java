@@ -89,7 +89,8 @@ final class Relay {
         }
         accepting =
                 CompletableFuture.runAsync(
-                        () -> accept(socket), Thread.ofVirtual().name("relay " + address)::start);
+                        () -> accept(socket),
+                        Thread.ofPlatform().daemon().name("relay " + address)::start);
     }
 
     /// Makes the kernel drop attempts to connect, as it does when a listener's backlog is full.

@@ -93,12 +93,13 @@ final class RelayedConnection {
         }
     }
 
-    /// Runs on a virtual thread that ends with the connection.
+    /// Runs on a thread that ends with the connection. A virtual thread would queue behind the
+    /// workloads' clients, and delay the nodes' messages by seconds that no fault records.
     void start(Runnable task) {
         lock.lock();
         try {
             if (!isClosed) {
-                threads.add(Thread.ofVirtual().name("relay").start(task));
+                threads.add(Thread.ofPlatform().daemon().name("relay").start(task));
             }
         } finally {
             lock.unlock();
