@@ -37,6 +37,9 @@ final class Candidacy {
     private static final Duration WAIT_MAX = Duration.ofMinutes(2);
     private static final int DOUBLINGS_MAX = 5;
 
+    /// A pre-vote needs no disk, so it has as long as a [MemberConnection] bears silence.
+    private static final Duration PRE_VOTE_WAIT_MIN = Duration.ofSeconds(4);
+
     /// A member whose syncs take this long lets others campaign first.
     private static final long SLOW_SYNC_MILLIS = 100;
 
@@ -92,8 +95,12 @@ final class Candidacy {
 
         boolean hasExpired() {
             // A refusal may mean a split vote, which only another round resolves.
-            int timeouts = isRefused ? 1 : isBinding ? 4 : 2;
-            long nanos = (timeout.toNanos() * timeouts) << (isBinding ? lateRounds : 0);
+            long nanos = timeout.toNanos() * (isRefused ? 1 : 4);
+            if (isBinding) {
+                nanos <<= lateRounds;
+            } else if (!isRefused) {
+                nanos = Math.max(nanos / 2, PRE_VOTE_WAIT_MIN.toNanos());
+            }
             return System.nanoTime() - beganNanos > Math.min(nanos, WAIT_MAX.toNanos());
         }
 

@@ -175,13 +175,10 @@ public final class ConditionMonitor implements MemberConditions, AutoCloseable {
         var before = assessment;
         assessment = next;
         local.log.avoidLeaders(next.avoided());
-        if (!before.unreliable().containsAll(next.unreliable())) {
-            LOG.warn("a member is in bad condition: {}", String.join("; ", next.problems()));
-        }
-        for (var member : before.unreliable()) {
-            if (!next.unreliable().contains(member) && survey.reports().containsKey(member)) {
-                LOG.info("{} keeps up with the other members again", member.name());
-            }
+        if (before.unreliable().isEmpty() && !next.unreliable().isEmpty()) {
+            LOG.warn("a member is unreliable: {}", String.join("; ", next.problems()));
+        } else if (!before.unreliable().isEmpty() && next.unreliable().isEmpty()) {
+            LOG.info("all members that answer are reliable again");
         }
     }
 

@@ -126,12 +126,11 @@ final class HandoverPolicy {
                 .orElse(null);
     }
 
-    /// A successor must get this leader's offer, and must reach the other members' gRPC ports.
+    /// A successor must get this leader's offer, and gRPC must work between it and the other
+    /// followers.
     private boolean rulesOut(BrokenLink link, MemberId successor) {
         return link.port() == Port.RAFT
                 ? link.from().equals(self) && link.to().equals(successor)
-                : link.stopsForwarding()
-                        && link.from().equals(successor)
-                        && !link.to().equals(self);
+                : link.stopsForwarding() && link.involves(successor) && !link.involves(self);
     }
 }
