@@ -55,9 +55,10 @@ public final class ConditionMonitor implements MemberConditions, AutoCloseable {
     private final List<Supplier<List<String>>> checks = new CopyOnWriteArrayList<>();
     private final AtomicBoolean isHandingOver = new AtomicBoolean();
 
-    /// Used only by [#check], as are the next four fields.
+    /// Used only by [#check], as are the next five fields.
     private final LagMeter lag = new LagMeter();
 
+    private final EventLoopMeter loop;
     private final FaultAges ages = new FaultAges();
     private final HandoverPolicy handovers;
     private long checkedNanos = System.nanoTime();
@@ -77,6 +78,7 @@ public final class ConditionMonitor implements MemberConditions, AutoCloseable {
         this.local = local;
         this.probes = probes;
         this.electionTimeout = electionTimeout;
+        loop = new EventLoopMeter(local.gateway.eventLoop());
         handovers = new HandoverPolicy(local.id, electionTimeout);
     }
 
@@ -139,6 +141,7 @@ public final class ConditionMonitor implements MemberConditions, AutoCloseable {
                                 local.isServing.getAsBoolean() && ages.hasLasted(GRACE, "serving"))
                         .setLeading(local.gateway.leadingTerm() != 0)
                         .setCommitted(committed)
+                        .setBusy(loop.isBusy())
                         .setDiskFull(local.log.isDiskFull())
                         .setLagMillis(lag.update(now, known, local.applied.getAsLong()));
         if (warningsDue.hasPassed()) {

@@ -65,7 +65,10 @@ final class HandoverPolicy {
             return null;
         }
         var wait = patience.multipliedBy(1L << doublings);
-        boolean isSerious = unreachable.isPresent() || survey.seriousDelay(self).isPresent();
+        // A burst of load makes the gRPC port slow too, and would follow the leadership.
+        boolean isSerious =
+                (unreachable.isPresent() && !survey.of(self).getBusy())
+                        || survey.seriousDelay(self).isPresent();
         boolean isOverdue = ages.hasLasted(wait.multipliedBy(MILD_FACTOR), "trouble", attempts);
         if (!isOverdue && !(isSerious && ages.hasLasted(wait, "serious trouble", attempts))) {
             return null;
