@@ -214,6 +214,11 @@ public final class ConditionMonitor implements MemberConditions, AutoCloseable {
     }
 
     @Override
+    public boolean isSelfImpaired() {
+        return isImpaired(local.id);
+    }
+
+    @Override
     public boolean isUnreliable(MemberId member) {
         return assessment.unreliable().contains(member);
     }

@@ -16,6 +16,11 @@ public interface MemberConditions {
         return false;
     }
 
+    /// Returns [#isImpaired] of this node.
+    default boolean isSelfImpaired() {
+        return false;
+    }
+
     /// Returns whether `member` answers, but would be of no use in a majority: it is far slower
     /// than the others, its disk hangs, or new connections to it or from it fail.
     default boolean isUnreliable(MemberId member) {

@@ -17,9 +17,10 @@ final class DiagnosticReads {
         this.context = context;
     }
 
-    /// Returns whether a proof would only wait for a leader.
+    /// Returns whether a proof would only wait for a leader, or for this node to reach it.
     boolean isLeaderMissing() {
-        return !context.node.transactions().store().hasLeader();
+        var store = context.node.transactions().store();
+        return !store.hasLeader() || store.isImpaired();
     }
 
     /// Returns whether an error at the beginning of a statement may be that of a failed proof: no

@@ -121,7 +121,7 @@ final class Health {
 
     /// Returns whether this node is so much slower than a majority that its clients should move.
     private boolean isImpaired() {
-        return gateway.conditions().isImpaired(status.self());
+        return gateway.conditions().isSelfImpaired();
     }
 
     private boolean isReplica(HealthQuery query) {

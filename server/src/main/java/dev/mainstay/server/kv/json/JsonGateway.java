@@ -229,8 +229,7 @@ public final class JsonGateway {
             probe.healthy();
         } else if (gateway.status().leader() == null) {
             probe.unhealthy("RAFT NO LEADER");
-        } else if (!gateway.status().isLeader()
-                && gateway.conditions().isImpaired(gateway.status().self())) {
+        } else if (!gateway.status().isLeader() && gateway.conditions().isSelfImpaired()) {
             probe.unhealthy("MEMBER TOO SLOW");
         } else {
             gateway.whenStrict(

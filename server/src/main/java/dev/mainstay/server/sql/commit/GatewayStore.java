@@ -113,6 +113,11 @@ public final class GatewayStore implements ReplicatedStore {
     }
 
     @Override
+    public boolean isImpaired() {
+        return gateway.conditions().isSelfImpaired();
+    }
+
+    @Override
     public boolean holdsReadLease() {
         return gateway.holdsReadLease();
     }

@@ -42,6 +42,12 @@ public interface ReplicatedStore {
         return true;
     }
 
+    /// Returns whether this node lags far behind a majority, or cannot call its leader. This is
+    /// only a hint.
+    default boolean isImpaired() {
+        return false;
+    }
+
     /// Returns whether a view of [Recency#LEASED] would cost no message now. This is only a hint.
     default boolean holdsReadLease() {
         return false;
