@@ -3,7 +3,6 @@ package dev.mainstay.server.condition;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.server.condition.FailedConnection.Port;
 import dev.mainstay.server.condition.Survey.BrokenLink;
-import dev.mainstay.server.gateway.MemberConditions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

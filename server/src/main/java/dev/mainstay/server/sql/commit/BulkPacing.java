@@ -6,7 +6,6 @@ import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.sql.remote.LeaderLink;
 import dev.mainstay.server.sql.remote.MemberProgress;
 import dev.mainstay.sql.error.ClusterWait;
-import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.WaitEvent;
 import dev.mainstay.sql.txn.lock.LockOwner;

@@ -6,7 +6,6 @@ import dev.mainstay.server.gateway.Outcome;
 import dev.mainstay.server.gateway.Readiness;
 import dev.mainstay.server.gateway.WakeUp;
 import dev.mainstay.sql.error.ClusterWait;
-import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.WaitEvent;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.support.Deadline;
