@@ -66,6 +66,7 @@ final class Candidacy {
         final int lateRounds;
 
         final long beganNanos = System.nanoTime();
+        final long syncMillis = hooks.syncMillis();
 
         /// The voters that were asked. Guarded by the enclosing object.
         final Set<String> asked = new HashSet<>();
@@ -73,10 +74,15 @@ final class Candidacy {
         /// The votes that are on their way, this member's own included.
         final AtomicInteger awaited = new AtomicInteger();
 
-        /// Written by the thread of each request, as is the next field.
+        /// Written by the thread of each request, as are the next two fields.
         volatile boolean isRefused;
 
         volatile boolean isLate;
+        volatile boolean isAsking;
+
+        /// Whether this member gave its pre-vote away before it asked. Written by the port's
+        /// threads.
+        volatile boolean hasYielded;
 
         Round(RequestVoteRequestProto request, @Nullable Round before) {
             term = request.getCandidateTerm();
@@ -97,11 +103,22 @@ final class Candidacy {
             // A refusal may mean a split vote, which only another round resolves.
             long nanos = timeout.toNanos() * (isRefused ? 1 : 4);
             if (isBinding) {
-                nanos <<= lateRounds;
+                // The voters' disks may be as slow as this member's.
+                nanos = (nanos << lateRounds) + TimeUnit.MILLISECONDS.toNanos(2 * syncMillis);
             } else if (!isRefused) {
                 nanos = Math.max(nanos / 2, PRE_VOTE_WAIT_MIN.toNanos());
             }
             return System.nanoTime() - beganNanos > Math.min(nanos, WAIT_MAX.toNanos());
+        }
+
+        /// Pauses, and returns whether this member may lead this term but sends no heartbeats yet.
+        /// A member that wins for the first time loads classes before its first heartbeat.
+        boolean awaitReminder() throws InterruptedException {
+            Thread.sleep(timeout.dividedBy(4));
+            var info = division.getInfo();
+            boolean isTakingOffice =
+                    info.isLeader() && info.getLeaderId() == null && info.getCurrentTerm() == term;
+            return (isTakingOffice || !isAbandoned()) && !hasExpired();
         }
 
         /// Pauses like a leader between heartbeats, and returns whether a vote is still awaited.
@@ -149,6 +166,10 @@ final class Candidacy {
             }
             hooks.preVoting();
             letOthersGoFirst(round);
+            round.isAsking = true;
+            if (round.hasYielded) {
+                throw new IOException("another candidate goes first");
+            }
             return ask(round, send);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -162,8 +183,30 @@ final class Candidacy {
         var _ = Deadline.in(timeout.dividedBy(2)).await(POLL, () -> round.isAbandoned() || isFit());
     }
 
+    /// Returns whether this candidate asks for votes, rather than letting others go first.
+    boolean isAsking() {
+        var round = newest();
+        return isFit()
+                || (round != null
+                        && round.isAsking
+                        && !round.hasYielded
+                        && ApplyLag.isNone(division));
+    }
+
+    /// Reports a pre-vote for a rival, which ends a candidacy that has not asked anybody yet.
+    void preVoteGranted() {
+        var round = newest();
+        if (round != null && !round.isAsking) {
+            round.hasYielded = true;
+        }
+    }
+
+    private synchronized @Nullable Round newest() {
+        return newest;
+    }
+
     /// Returns whether this member could serve at once as the leader.
-    boolean isFit() {
+    private boolean isFit() {
         return ApplyLag.isNone(division) && hooks.syncMillis() < SLOW_SYNC_MILLIS;
     }
 
@@ -201,7 +244,7 @@ final class Candidacy {
 
     private static boolean repeat(Round round, Callable<RequestVoteReplyProto> send)
             throws Exception {
-        while (round.awaitRepetition()) {
+        while (round.awaitReminder()) {
             var _ = send.call();
         }
         return true;
@@ -249,10 +292,7 @@ final class Candidacy {
     /// Returns whether this member has raised its term and may still win, while the rival's log is
     /// no longer than its own.
     boolean isAheadOf(RequestVoteRequestProto rival) {
-        Round round;
-        synchronized (this) {
-            round = newest;
-        }
+        var round = newest();
         var info = division.getInfo();
         if (round == null || round.isRefused || !info.isCandidate()) {
             return false;

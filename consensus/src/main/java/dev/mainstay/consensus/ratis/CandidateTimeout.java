@@ -6,11 +6,14 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.TimeDuration;
 
 /// Lifts Ratis' fixed limit on a candidate's wait for votes, so that [Candidacy] decides when a
-/// round is over. In every other role the member keeps the configured timeouts.
+/// round is over. A follower and an established leader keep the configured timeouts.
 record CandidateTimeout(RaftServer.Division division, DivisionProperties configured)
         implements DivisionProperties {
 
     private static final TimeDuration LIFTED = TimeDuration.valueOf(10, TimeUnit.MINUTES);
+
+    /// A new leader has so many timeouts for its first responses, which need new connections.
+    private static final int NEW_LEADER_FACTOR = 3;
 
     /// Replaces the division's timeouts.
     static void install(RaftServer.Division division) {
@@ -42,7 +45,11 @@ record CandidateTimeout(RaftServer.Division division, DivisionProperties configu
 
     @Override
     public TimeDuration maxRpcTimeout() {
-        return division.getInfo().isCandidate() ? LIFTED : configured.maxRpcTimeout();
+        var info = division.getInfo();
+        if (info.isLeader() && !info.isLeaderReady()) {
+            return configured.maxRpcTimeout().multiply(NEW_LEADER_FACTOR);
+        }
+        return info.isCandidate() ? LIFTED : configured.maxRpcTimeout();
     }
 
     @Override

@@ -167,7 +167,11 @@ final class GroupGuard implements PeerRequests {
             if (goesFirst(request) || candidacy.isAheadOf(request)) {
                 throw new IOException("this member campaigns as well, and goes first");
             }
-            return dead.reconsiderPreVote(request, ratis.vote(request));
+            var answer = dead.reconsiderPreVote(request, ratis.vote(request));
+            if (answer.getServerReply().getSuccess()) {
+                candidacy.preVoteGranted();
+            }
+            return answer;
         }
         hooks.makeRoom();
         var candidate = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
@@ -190,7 +194,7 @@ final class GroupGuard implements PeerRequests {
         // A candidate with an apply backlog or a slow disk yields to others.
         return division.getInfo().isCandidate()
                 && canStillWin(division.getInfo().getRoleInfoProto(), electionTimeout())
-                && candidacy.isFit()
+                && candidacy.isAsking()
                 && isFirst(
                         division.getMemberId().getPeerId().toString(),
                         division.getRaftLog().getLastEntryTermIndex(),

@@ -56,7 +56,8 @@ record Assessment(
         if (serious != null && ages.hasLasted(LASTING, member, "impaired")) {
             impaired.add(member);
         }
-        if (impaired.contains(member) || report.getSyncMillis() >= HUNG_MILLIS) {
+        boolean hasSlowDisk = survey.hasSlowDisk(member) && ages.hasLasted(LASTING, member, "disk");
+        if (impaired.contains(member) || hasSlowDisk || report.getSyncMillis() >= HUNG_MILLIS) {
             unreliable.add(member);
         }
         if (survey.noticeableDelay(member).isPresent()) {

@@ -79,9 +79,21 @@ public record PortProbes(
             if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
                 return ConditionReport.getDefaultInstance();
             }
-            throw new IOException(
-                    String.valueOf(e.getCause() == null ? e.getMessage() : e.getCause()), e);
+            throw new IOException(reason(e), e);
         }
+    }
+
+    private static String reason(StatusRuntimeException failure) {
+        var cause = failure.getCause();
+        if (cause != null) {
+            // Netty puts the name of a system call before the system's message.
+            return String.valueOf(cause.getMessage())
+                    .replaceFirst("^\\w+\\(\\.\\.\\) failed[^:]*: ", "");
+        }
+        var status = failure.getStatus();
+        return status.getCode() == Status.Code.DEADLINE_EXCEEDED
+                ? "no answer"
+                : String.valueOf(status.getDescription());
     }
 
     private static void greet(String address) throws IOException {

@@ -71,6 +71,14 @@ record Survey(List<MemberId> voters, Map<MemberId, ConditionReport> reports) {
                         .isPresent();
     }
 
+    /// Returns whether a member's syncs are seriously slow beside those of the best voter.
+    boolean hasSlowDisk(MemberId member) {
+        long millis = of(member).getSyncMillis();
+        return millis >= Delay.SYNC.serious
+                && servingVoters().stream()
+                        .anyMatch(voter -> millis >= FACTOR * of(voter).getSyncMillis());
+    }
+
     Optional<Delay> noticeableDelay(MemberId member) {
         return Stream.of(Delay.values())
                 .filter(delay -> isWorse(member, delay, delay.noticeable))

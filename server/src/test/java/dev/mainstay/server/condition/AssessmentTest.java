@@ -52,6 +52,17 @@ class AssessmentTest {
     }
 
     @Test
+    void twoSlowVoters_doNotCount_butKeepTheirClients() {
+        reports.of(N1).setSyncMillis(2_500);
+        reports.of(N2).setSyncMillis(2_500);
+
+        var found = after(5);
+
+        assertThat(found.unreliable()).containsOnly(N1, N2);
+        assertThat(found.impaired()).isEmpty();
+    }
+
+    @Test
     void hungDisks_doNotCount_evenIfTheyAreTheMajority() {
         reports.of(N1).setSyncMillis(24_000);
         reports.of(N2).setSyncMillis(24_000);
