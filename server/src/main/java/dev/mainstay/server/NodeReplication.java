@@ -169,7 +169,10 @@ final class NodeReplication {
                         gateway,
                         log,
                         () -> machine.appliedIndex().get(),
-                        () -> !threads.isStopping() && !gateway.hasBacklog());
+                        () ->
+                                !threads.isStopping()
+                                        && !gateway.hasBacklog()
+                                        && !gateway.isDiverged());
         var probes = new PortProbes(log, links::channel, grpc::connect);
         var monitor = new ConditionMonitor(local, probes, config.raft().electionTimeout());
         gateway.setConditions(monitor);

@@ -183,9 +183,13 @@ final class Candidacy {
         var _ = Deadline.in(timeout.dividedBy(2)).await(POLL, () -> round.isAbandoned() || isFit());
     }
 
-    /// Returns whether this candidate asks for votes, rather than letting others go first.
+    /// Returns whether this candidate asks for votes: it neither lets others go first, nor has it
+    /// just been refused.
     boolean isAsking() {
         var round = newest();
+        if (round != null && round.isRefused && !round.hasExpired()) {
+            return false;
+        }
         return isFit()
                 || (round != null
                         && round.isAsking

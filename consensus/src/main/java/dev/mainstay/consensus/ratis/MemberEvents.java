@@ -449,6 +449,10 @@ final class MemberEvents
 
     @Override
     public CompletableFuture<TermIndex> install(Member leader, TermIndex first) {
+        if (leaderRequests.isContradicted()) {
+            return CompletableFuture.failedFuture(
+                    new IOException("this member has commits that the leader's state lacks"));
+        }
         return installs.begin(leader, first);
     }
 

@@ -39,7 +39,7 @@ public final class ConditionMonitor implements MemberConditions, AutoCloseable {
 
     /// This node, as the monitor needs it.
     ///
-    /// @param isServing whether the node accepts connections on all its ports
+    /// @param isServing whether the node serves clients on all its ports
     public record LocalNode(
             MemberId id,
             Gateway gateway,

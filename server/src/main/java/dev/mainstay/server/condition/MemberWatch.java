@@ -77,13 +77,22 @@ final class MemberWatch implements AutoCloseable {
                         .start(() -> {
                             try {
                                 while (true) {
-                                    step.run();
+                                    runSafely(step);
                                     Thread.sleep(POLL_PAUSE);
                                 }
                             } catch (InterruptedException _) {
                                 Thread.currentThread().interrupt();
                             }
                         }));
+    }
+
+    /// An uncaught exception would end the node, and a mistyped address is enough to cause one.
+    private void runSafely(Runnable step) {
+        try {
+            step.run();
+        } catch (RuntimeException e) {
+            LOG.debug("{} cannot be called", member.id(), e);
+        }
     }
 
     private void poll() {

@@ -49,10 +49,11 @@ record Survey(List<MemberId> voters, Map<MemberId, ConditionReport> reports) {
         return reports.getOrDefault(member, ConditionReport.getDefaultInstance());
     }
 
-    /// Returns the least delay that a majority of the voters achieves, if a majority answers.
+    /// Returns the least delay that a majority of the voters achieves, if a majority reports. A
+    /// member of release 0.4 may be as slow as any other.
     private Optional<Long> ofMajority(Delay delay) {
         return voters.stream()
-                .filter(reports::containsKey)
+                .filter(voter -> !of(voter).equals(ConditionReport.getDefaultInstance()))
                 .map(voter -> delay.of(of(voter)))
                 .sorted()
                 .skip(voters.size() / 2)

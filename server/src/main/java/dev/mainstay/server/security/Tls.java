@@ -127,6 +127,9 @@ public final class Tls {
         }
     }
 
+    /// See [#review]. Guarded by `this`.
+    private boolean hasPeers = true;
+
     private Tls(Pems files, @Nullable String host, InstantSource clock)
             throws IOException, GeneralSecurityException {
         this.files = files;
@@ -263,8 +266,8 @@ public final class Tls {
     private void adopt(Content next) throws IOException, GeneralSecurityException {
         var now = clock.instant();
         var check = next.check();
-        var defects = check.defects(now, host);
-        defects.keySet().removeAll(content.check().defects(now, host).keySet());
+        var defects = check.defects(now, hasPeers ? host : null);
+        defects.keySet().removeAll(content.check().defects(now, hasPeers ? host : null).keySet());
         if (next.own.chain.equals(content.own.chain)) {
             // A list counts even if it revokes this node.
             defects.remove(CertificateCheck.Defect.REVOKED);
@@ -283,6 +286,7 @@ public final class Tls {
     ///
     /// @param hasPeers whether the cluster has other members, which must accept the certificate
     public synchronized void review(boolean hasPeers) {
+        this.hasPeers = hasPeers;
         var now = clock.instant();
         var check = content.check();
         var found = new ArrayList<>(check.renewals(now));

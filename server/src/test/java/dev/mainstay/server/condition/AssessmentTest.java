@@ -63,6 +63,15 @@ class AssessmentTest {
     }
 
     @Test
+    void theFirstUpgradedMember_isComparedWithNobody() {
+        reports.of(N0).clear();
+        reports.of(N1).clear();
+        reports.of(N2).setSyncMillis(600);
+
+        assertThat(after(5).unreliable()).isEmpty();
+    }
+
+    @Test
     void hungDisks_doNotCount_evenIfTheyAreTheMajority() {
         reports.of(N1).setSyncMillis(24_000);
         reports.of(N2).setSyncMillis(24_000);

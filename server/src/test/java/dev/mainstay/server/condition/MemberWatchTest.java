@@ -46,6 +46,7 @@ class MemberWatchTest {
         @Override
         public void reconnect(Member member) {
             isReplaced = true;
+            throw new IllegalArgumentException("a failure that must not end the watch");
         }
     }
 
