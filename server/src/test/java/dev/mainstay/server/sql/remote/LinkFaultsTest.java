@@ -156,6 +156,22 @@ class LinkFaultsTest {
         assertThat(here.ask(TRY)).startsWith("t");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {BUMP, "lock t"})
+    void aLockThatIsGrantedAfterItsTimeout_endsWithItsSavepoint(String sql) {
+        there.ask(BUMP);
+        there.ask("begin; savepoint s");
+        nodes.network.losesRequests = true;
+        assertThat(there.ask("set local lock_timeout = 100; " + sql)).contains("! 55P03");
+        there.ask("rollback to s");
+        heal();
+
+        assertThat(there.ask("insert into t values (2, 0)")).startsWith("INSERT");
+        Await.until(
+                "the lock is free",
+                () -> here.ask("set local lock_timeout = 100; " + BUMP).contains("UPDATE 1"));
+    }
+
     @Test
     void aSlowNode_isRefused_onlyOnceItKeepsAnotherNodeWaiting() {
         nodes.isFollowerSlow = true;

@@ -173,10 +173,10 @@ public final class OwnedLocks {
 
     private boolean askLeader(LockOwner present, LockRequest request, LockWait wait) {
         if (wait == LockWait.NEVER) {
-            return !prefetched.isBusy(request) && present.take(request, false, timeoutNanos);
+            return !prefetched.isBusy(request) && prefetched.take(present, request, false, 0);
         }
         prefetched.release();
-        return present.take(request, true, timeoutNanos);
+        return prefetched.take(present, request, true, timeoutNanos);
     }
 
     /// Asks for locks that the statement will probably take; see [PrefetchedLocks]. Tries only
@@ -249,7 +249,8 @@ public final class OwnedLocks {
         }
         return request(present -> {
             checkKept(true);
-            var taken = present.takeFree(requests);
+            var taken =
+                    prefetched.undoIfFailed(present, requests, () -> present.takeFree(requests));
             record(present, taken);
             return taken.size() == requests.size();
         });

@@ -1,13 +1,16 @@
 package dev.mainstay.sql.txn.owner;
 
+import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.txn.lock.LockBatch;
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The locks that the leader has granted to an [OwnedLocks] before its statement asked for them.
@@ -40,7 +43,7 @@ public final class PrefetchedLocks {
         if (!isPrediction) {
             release();
         }
-        var reply = owner.takeBatch(batch);
+        var reply = undoIfFailed(owner, batch.requests(), () -> owner.takeBatch(batch));
         batchTerm = owner.tenure().term();
         for (int i = 0; i < reply.taken().size(); i++) {
             boolean isTaken = reply.taken().get(i);
@@ -59,11 +62,33 @@ public final class PrefetchedLocks {
     /// Takes a table lock for a dry run. Returns false if the lock is not free.
     boolean fetchTable(LockOwner owner, LockRequest request, boolean isCacheable) {
         boolean isTaken =
-                (isCacheable && owner.takeCached(request)) || owner.take(request, false, 0);
+                (isCacheable && owner.takeCached(request)) || take(owner, request, false, 0);
         if (isTaken) {
             add(owner, request, true, true);
         }
         return isTaken;
+    }
+
+    /// Runs [LockOwner#take] within [#undoIfFailed].
+    boolean take(LockOwner owner, LockRequest request, boolean isWaiting, long timeoutNanos) {
+        return undoIfFailed(
+                owner, List.of(request), () -> owner.take(request, isWaiting, timeoutNanos));
+    }
+
+    /// Asks for locks, and releases them if the session gives up its wait. The leader may grant
+    /// them anyway, and ROLLBACK TO releases only the locks that count as held.
+    <T> T undoIfFailed(LockOwner owner, List<LockRequest> requests, Supplier<T> taking) {
+        try {
+            return taking.get();
+        } catch (SqlException e) {
+            var kept = new HashMap<Key, Integer>();
+            requests.forEach(request -> kept.put(request.key(), held.modes(request.key())));
+            forget(kept);
+            if (!kept.isEmpty() && !owner.isLost()) {
+                owner.reduceSoon(kept);
+            }
+            throw e;
+        }
     }
 
     private void add(LockOwner owner, LockRequest request, boolean isTaken, boolean isPredicted) {
