@@ -29,18 +29,23 @@ final class TransactionCommit {
     private final Transaction transaction;
     private @Nullable IdempotentAttempt attempt;
 
+    /// Whether the client has chosen not to wait for a majority.
+    private final boolean isAsync;
+
     /// @param attempt null unless the client has given the transaction an idempotency key
     TransactionCommit(
             ReplicatedStore store,
             LocalTransactionIds ids,
             IdempotentAttempts attempts,
             Transaction transaction,
-            @Nullable IdempotentAttempt attempt) {
+            @Nullable IdempotentAttempt attempt,
+            boolean isAsync) {
         this.store = store;
         this.ids = ids;
         this.attempts = attempts;
         this.transaction = transaction;
         this.attempt = attempt;
+        this.isAsync = isAsync;
     }
 
     /// Commits the transaction, and ends it even if the commit fails.
@@ -96,7 +101,7 @@ final class TransactionCommit {
         if (transaction.number.isPublished()) {
             // The command could overtake a predecessor, and cannot be proposed again.
             var _ = transaction.predecessors().await();
-            if (store.term() != 0) {
+            if (store.term() != 0 && !isAsync) {
                 // A leader that was frozen must learn of its successor before it names a term.
                 store.tryCatchUp(store.timeout());
             }

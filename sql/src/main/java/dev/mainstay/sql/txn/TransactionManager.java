@@ -191,6 +191,7 @@ public final class TransactionManager {
         finish(
                 transaction,
                 attempt,
+                /* isAsync= */ false,
                 effects ->
                         propose(
                                 transaction,
@@ -222,6 +223,7 @@ public final class TransactionManager {
         finish(
                 transaction,
                 null,
+                author != null,
                 effects ->
                         asyncCommits.commit(
                                 transaction,
@@ -233,8 +235,9 @@ public final class TransactionManager {
     private void finish(
             Transaction transaction,
             @Nullable IdempotentAttempt attempt,
+            boolean isAsync,
             Function<ReplicatedStore.Effects, ReplicatedStore.CommitResult> log) {
-        new TransactionCommit(store, ids, attempts, transaction, attempt).run(log);
+        new TransactionCommit(store, ids, attempts, transaction, attempt, isAsync).run(log);
     }
 
     /// Ends a transaction without committing it. Never fails.
