@@ -214,6 +214,11 @@ public final class ConditionMonitor implements MemberConditions, AutoCloseable {
     }
 
     @Override
+    public boolean isSilent(MemberId member) {
+        return measured.getServing() && !survey.reports().containsKey(member);
+    }
+
+    @Override
     public boolean isSelfImpaired() {
         return isImpaired(local.id);
     }

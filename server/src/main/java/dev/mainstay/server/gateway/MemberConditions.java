@@ -16,6 +16,11 @@ public interface MemberConditions {
         return false;
     }
 
+    /// Returns whether `member` has answered on no port for seconds.
+    default boolean isSilent(MemberId member) {
+        return false;
+    }
+
     /// Returns [#isImpaired] of this node.
     default boolean isSelfImpaired() {
         return false;

@@ -39,8 +39,8 @@ final class LockRecovery implements LockPeers {
     /// How long a member may take to show that it lives. The limit suits a distant member.
     private static final long ANSWER_MILLIS = 1_500;
 
-    /// The same for a failed leader or an impaired member, which may never answer while every
-    /// writer waits.
+    /// The same for a failed leader or a silent or impaired member, which may never answer while
+    /// every writer waits.
     private static final long SUSPECT_ANSWER_MILLIS = 100;
 
     /// How long a member that lives may take to reclaim its locks.
@@ -157,7 +157,9 @@ final class LockRecovery implements LockPeers {
         var isComplete = new AtomicBoolean(true);
         long began = System.nanoTime();
         forOthers(member -> {
-            if (!ask(member, term, member.id().equals(failed))) {
+            boolean hasFailed =
+                    member.id().equals(failed) || gateway.conditions().isSilent(member.id());
+            if (!ask(member, term, hasFailed)) {
                 isComplete.set(false);
                 long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
                 LOG.info("{} has not reclaimed its locks after {} ms", member.id().name(), millis);
