@@ -148,6 +148,9 @@ public final class LockTable {
         history.add(
                 request.key(),
                 1 << (isForAll ? TableLockMode.ACCESS_EXCLUSIVE : TableLockMode.SHARE));
+        // Each waiter notes the holders of its table now. Later writers would prolong the wait by
+        // one transaction for each table.
+        var waiters = new ArrayList<Waiter>();
         for (var key : awaitedTables(request.key())) {
             var queue = queues.get(key);
             if (queue != null && !queue.isFree(owner, request.conflicts())) {
@@ -155,8 +158,12 @@ public final class LockTable {
                     return false;
                 }
                 var ofTable = new LockRequest(key, request.mode());
-                var waiter = new Waiter(owner, ofTable, queue, monitor.newCondition());
-                queue.waiters.add(waiter);
+                waiters.add(new Waiter(owner, ofTable, queue, monitor.newCondition()));
+            }
+        }
+        for (var waiter : waiters) {
+            if (!waiter.blockingHolders().isEmpty()) {
+                waiter.queue.waiters.add(waiter);
                 await(waiter, timeoutNanos);
             }
         }
