@@ -10,7 +10,7 @@ import java.util.concurrent.Executor;
 final class EventLoopMeter {
 
     private static final Duration SLOW = Duration.ofMillis(400);
-    private static final Duration MEMORY = Duration.ofSeconds(1);
+    private static final Duration MEMORY = Duration.ofSeconds(2);
 
     private final Executor eventLoop;
     private CompletableFuture<Void> task = CompletableFuture.completedFuture(null);

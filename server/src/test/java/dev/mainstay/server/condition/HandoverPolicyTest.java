@@ -79,7 +79,7 @@ class HandoverPolicyTest {
         reports.block(Port.GRPC, N0, N1, N2);
         reports.of(N0).setBusy(true);
 
-        assertThat(successorsIn(5)).isEmpty();
+        assertThat(successorsIn(29)).isEmpty();
         assertThat(successorsIn(3)).hasSize(1);
     }
 
