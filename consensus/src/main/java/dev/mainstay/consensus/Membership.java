@@ -40,10 +40,14 @@ public record Membership(
     }
 
     public Optional<Member> find(MemberId id) {
-        return Stream.of(voters, previous, replicas)
-                .flatMap(List::stream)
-                .filter(member -> member.id().equals(id))
-                .findFirst();
+        for (var list : List.of(voters, previous, replicas)) {
+            for (var member : list) {
+                if (member.id().equals(id)) {
+                    return Optional.of(member);
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     /// The voters, then the replicas.

@@ -52,6 +52,12 @@ public final class ReadIndexRounds implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReadIndexRounds.class);
 
+    /// A round may wait this long for slow members, so [Peers] must not give up sooner.
+    public static final Duration ANSWER_TIME_MAX = Duration.ofSeconds(3);
+
+    /// After answers that took this long, rounds keep off the event loops, which may be the cause.
+    private static final Duration SLOW = Duration.ofMillis(100);
+
     private static final int WAITING_MAX = 1 << 16;
 
     /// After this long without a majority, the skipped voters are asked too.
@@ -116,7 +122,7 @@ public final class ReadIndexRounds implements AutoCloseable {
     private final LocalMember local;
     private final Peers peers;
     private final Terms terms;
-    private final long timeoutNanos;
+    private final RoundTimeout timeout;
     private final IdleAwareTimer watch;
     private final LongAdder rounds = new LongAdder();
     private final LongAdder reads = new LongAdder();
@@ -153,7 +159,7 @@ public final class ReadIndexRounds implements AutoCloseable {
         this.terms = terms;
         this.local = local;
         this.peers = peers;
-        this.timeoutNanos = timeout.toNanos();
+        this.timeout = new RoundTimeout(timeout);
         long period = Math.clamp(timeout.toMillis() / 4, 1, SOON_MILLIS);
         this.watch = new IdleAwareTimer(timer, period, this::checkRound);
     }
@@ -249,8 +255,11 @@ public final class ReadIndexRounds implements AutoCloseable {
             round = inFlight;
         }
         if (round != null) {
-            long age = System.nanoTime() - round.sentNanos;
-            if (age > timeoutNanos) {
+            long now = System.nanoTime();
+            long age = now - round.sentNanos;
+            if (age > SLOW.toNanos() && round.hasAskedFormerLeader()) {
+                round.end(new NoLeader("another member leads"));
+            } else if (age > timeout.nanos(now)) {
                 round.end(new NoLeader("no majority answered in time"));
             } else if (age > TimeUnit.MILLISECONDS.toNanos(SOON_MILLIS)) {
                 round.askSkipped();
@@ -337,6 +346,9 @@ public final class ReadIndexRounds implements AutoCloseable {
         /// Written before the round is sent, read by other threads after.
         private volatile boolean isLeaders;
 
+        /// Null on the leader. Volatile for the same reason.
+        private volatile @Nullable MemberId askedLeader;
+
         Round(List<Waiter> waiters) {
             this.waiters = waiters;
         }
@@ -384,7 +396,8 @@ public final class ReadIndexRounds implements AutoCloseable {
         /// form a majority.
         private void ask(Member voter) {
             try {
-                Terms way = waiters.getFirst().isThread() ? terms : peers::term;
+                boolean isSlow = timeout.slowestNanos(sentNanos) > SLOW.toNanos();
+                Terms way = isSlow || waiters.getFirst().isThread() ? terms : peers::term;
                 way.ask(voter, reportedTerm -> recordTerm(voter.id(), reportedTerm));
             } catch (RuntimeException e) {
                 LOG.warn("{} cannot be asked: {}", voter, e.toString());
@@ -395,7 +408,11 @@ public final class ReadIndexRounds implements AutoCloseable {
         private void recordTerm(MemberId voter, long reportedTerm) {
             @Nullable ReadIndex result;
             synchronized (lock) {
+                boolean wasConfirmed = isConfirmed(asked, yes);
                 (reportedTerm == term ? yes : no).add(voter);
+                if (!wasConfirmed && isConfirmed(asked, yes)) {
+                    timeout.answered(sentNanos, System.nanoTime());
+                }
                 if (isOver) {
                     return;
                 }
@@ -436,6 +453,7 @@ public final class ReadIndexRounds implements AutoCloseable {
 
         private void askLeader() {
             var leader = local.leader();
+            askedLeader = leader == null ? null : leader.id();
             if (leader == null) {
                 end(new NoLeader("no leader is known"));
             } else if (leader.id().equals(local.self())) {
@@ -443,10 +461,22 @@ public final class ReadIndexRounds implements AutoCloseable {
             } else if (waiters.stream().allMatch(Waiter::hereOnly)) {
                 end(new NoLeader("this member does not lead"));
             } else if (waiters.stream().allMatch(waiter -> waiter.kind == Kind.LEASED)) {
-                peers.leasedReadIndex(leader, this::end);
+                peers.leasedReadIndex(leader, this::recordAnswer);
             } else {
-                peers.readIndex(leader, this::end);
+                peers.readIndex(leader, this::recordAnswer);
             }
+        }
+
+        private void recordAnswer(ReadIndex result) {
+            if (result instanceof Reach) {
+                timeout.answered(sentNanos, System.nanoTime());
+            }
+            end(result);
+        }
+
+        boolean hasAskedFormerLeader() {
+            var leader = askedLeader == null ? null : local.leader();
+            return leader != null && !leader.id().equals(askedLeader);
         }
 
         void end(ReadIndex result) {

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -404,6 +405,35 @@ class ReadIndexRoundsTest {
         peers.answer(B, 5);
 
         assertThat(answers).containsExactly(reach(100), reach(100));
+    }
+
+    @Test
+    void aLeaderThatAlwaysAnswersTooLate_getsMoreTime() throws Exception {
+        local.isReady = false;
+        local.leader = B;
+        try (var timed = new ReadIndexRounds(local, peers, timer, Duration.ofMillis(10))) {
+            for (int i = 0; i < 10 && !answers.contains(reach(7)); i++) {
+                timed.read(answers::add);
+                // The timer's earlier tasks run first, however long the machine pauses.
+                timer.schedule(() -> {}, 50, TimeUnit.MILLISECONDS).get();
+                peers.reads.getLast().accept(reach(7));
+            }
+        }
+
+        assertThat(answers).contains(reach(7));
+    }
+
+    @Test
+    void aRound_endsWhenAnotherMemberLeads() throws Exception {
+        local.isReady = false;
+        local.leader = B;
+        try (var timed = new ReadIndexRounds(local, peers, timer, Duration.ofHours(1))) {
+            timed.read(answers::add);
+            local.leader = C;
+
+            Await.until("the round ends", () -> !answers.isEmpty());
+        }
+        assertThat(answers).containsExactly(new NoLeader("another member leads"));
     }
 
     @Test

@@ -8,6 +8,7 @@ import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.Peers;
 import dev.mainstay.consensus.ReadIndex;
+import dev.mainstay.consensus.ReadIndexRounds;
 import dev.mainstay.server.gateway.Leases.Answer;
 import dev.mainstay.server.gateway.PeerCalls;
 import dev.mainstay.server.gateway.PendingCommand;
@@ -62,7 +63,7 @@ public final class PeerLinks implements Peers, PeerCalls {
     private final Set<LeaseCall> leaseCalls = ConcurrentHashMap.newKeySet();
 
     /// @param connect creates a channel whose callbacks run on the event loop
-    /// @param requestTimeout the timeout of term and read index requests
+    /// @param requestTimeout the timeout of questions about a member's fitness and membership
     /// @param diskReserveBytes the disk space that fetched checkpoints leave free
     public PeerLinks(
             long group,
@@ -121,13 +122,13 @@ public final class PeerLinks implements Peers, PeerCalls {
                 new TermStream(
                         request,
                         answer ->
-                                stub(member, requestTimeout)
+                                stub(member, ReadIndexRounds.ANSWER_TIME_MAX)
                                         .term(
                                                 request,
                                                 new UnaryObserver<>(
                                                         r -> answer.accept(r.getTerm()),
                                                         _ -> answer.accept(NO_ANSWER))),
-                        requestTimeout.toNanos());
+                        ReadIndexRounds.ANSWER_TIME_MAX.toNanos());
         stream.open(channels.to(member.grpcAddress()));
         return stream;
     }
@@ -143,7 +144,7 @@ public final class PeerLinks implements Peers, PeerCalls {
     }
 
     private void readIndex(Member leader, boolean isLeased, Consumer<ReadIndex> done) {
-        stub(leader, requestTimeout)
+        stub(leader, ReadIndexRounds.ANSWER_TIME_MAX)
                 .readIndex(
                         ReadIndexRequest.newBuilder().setGroup(group).setLeased(isLeased).build(),
                         new UnaryObserver<>(
