@@ -9,8 +9,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
 
 /// Sends one request to several members in parallel.
 public final class MemberPoll {
@@ -30,8 +30,10 @@ public final class MemberPoll {
             List<Member> members, Transport transport, MemberRequest request, Duration timeout) {
         var open = new HashMap<String, Future<byte[]>>();
         for (var member : members) {
-            var answer = new FutureTask<>(() -> transport.ask(member, request));
-            Thread.ofVirtual().name("sql-members").start(answer);
+            var answer =
+                    CompletableFuture.supplyAsync(
+                            () -> transport.ask(member, request),
+                            Thread.ofVirtual().name("sql-members")::start);
             open.put(member.id().name(), answer);
         }
         var wait = ClusterWait.of(WaitEvent.MEMBER_REPLY, timeout);

@@ -289,8 +289,7 @@ class CommitWaitTest {
     void theWaitOfAnImplicitCommit_obeysTheStatementsTimeout() throws SQLException {
         answer("SET statement_timeout = 300");
         replica.beforeNextCommit(() ->
-                ClusterWait.of(WaitEvent.WAL_WRITE, Duration.ofMinutes(1))
-                        .until(ClusterWait.CHECK_INTERVAL, () -> false));
+                ClusterWait.of(WaitEvent.WAL_WRITE, Duration.ofMinutes(1)).untilWoken(() -> false));
 
         assertThat(answer("INSERT INTO t VALUES (1)")).contains("statement timeout");
     }

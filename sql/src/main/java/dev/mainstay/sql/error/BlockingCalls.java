@@ -1,5 +1,6 @@
 package dev.mainstay.sql.error;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.function.Function;
@@ -47,8 +48,8 @@ public final class BlockingCalls {
     }
 
     private static void await(WaitEvent event, FutureTask<?> task) {
-        Thread.ofVirtual().name("sql-call").start(task);
-        var _ = ClusterWait.withoutDeadline(event).untilDone(task);
+        var run = CompletableFuture.runAsync(task, Thread.ofVirtual().name("sql-call")::start);
+        var _ = ClusterWait.withoutDeadline(event).untilDone(run);
     }
 
     private static <T, E extends Exception> T result(

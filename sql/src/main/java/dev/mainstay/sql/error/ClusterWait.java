@@ -4,6 +4,7 @@ import dev.mainstay.support.Deadline;
 import dev.mainstay.support.SessionPolls;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -23,7 +24,14 @@ public final class ClusterWait {
 
     /// How often a blocked thread looks for interrupts. [SessionPolls] stretches all pauses while
     /// many threads wait.
-    public static final Duration CHECK_INTERVAL = Duration.ofMillis(25);
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(25);
+
+    /// The longest pause, and the only one of a thread that is woken for its result.
+    private static final Duration PAUSE_MAX = Duration.ofMillis(200);
+
+    /// A pause is at least this fraction of the time waited so far. Waits are long on an overloaded
+    /// or starting node, where frequent polls would take the processors from the awaited work.
+    private static final int PAUSE_DIVISOR = 16;
 
     private static final Duration GRACE = Duration.ofSeconds(1);
     private static final Duration UNLIMITED = Duration.ofNanos(Long.MAX_VALUE);
@@ -33,6 +41,7 @@ public final class ClusterWait {
     private final WaitEvent event;
     private final Deadline deadline;
     private final @Nullable Deadline graceEnd;
+    private final long beganNanos = System.nanoTime();
 
     /// The session for which a thread waits.
     public interface Waiter {
@@ -95,6 +104,11 @@ public final class ClusterWait {
                         });
     }
 
+    /// Waits for a condition whose author unparks this thread.
+    public boolean untilWoken(BooleanSupplier condition) {
+        return until(PAUSE_MAX, condition);
+    }
+
     /// Repeats a blocking call until it succeeds.
     public boolean until(TimedCall call) {
         return repeat(CHECK_INTERVAL, call);
@@ -102,6 +116,11 @@ public final class ClusterWait {
 
     /// Waits until a future has succeeded or failed.
     public boolean untilDone(Future<?> future) {
+        if (future instanceof CompletableFuture<?> completable && !future.isDone()) {
+            var thread = Thread.currentThread();
+            var _ = completable.whenComplete((_, _) -> LockSupport.unpark(thread));
+            return untilWoken(future::isDone);
+        }
         return future.isDone()
                 || until(nanos -> {
                     try {
@@ -118,9 +137,18 @@ public final class ClusterWait {
         if (deadline.hasPassed()) {
             return false;
         }
-        var part = new ClusterWait(event, deadline.earlier(Deadline.in(pause)), graceEnd);
-        var _ = part.until(CHECK_INTERVAL, () -> false);
+        var part =
+                new ClusterWait(
+                        event,
+                        deadline.earlier(Deadline.in(Duration.ofNanos(stretched(pause)))),
+                        graceEnd);
+        var _ = part.untilWoken(() -> false);
         return true;
+    }
+
+    private long stretched(Duration pause) {
+        long share = (System.nanoTime() - beganNanos) / PAUSE_DIVISOR;
+        return Math.max(pause.toNanos(), Math.min(share, PAUSE_MAX.toNanos()));
     }
 
     private boolean repeat(Duration pause, TimedCall call) {
@@ -128,7 +156,7 @@ public final class ClusterWait {
         var outer = waiter.show(event);
         try {
             while (!SessionPolls.call(
-                    Math.min(pause.toNanos(), deadline.remainingNanos()), call::await)) {
+                    Math.min(stretched(pause), deadline.remainingNanos()), call::await)) {
                 if (Thread.currentThread().isInterrupted()) {
                     throw StatementErrors.terminated();
                 }

@@ -28,6 +28,9 @@ public final class Cancellation {
 
     final Admission admission;
 
+    /// The session's thread while it waits for the cluster. Volatile: written by that thread.
+    volatile @Nullable Thread waiting;
+
     private volatile boolean isRunning;
     private volatile long begunNanos;
     private volatile boolean isWriting;

@@ -179,6 +179,7 @@ public final class InterruptScope implements HeapUser.Owner, ClusterWait.Waiter 
     public @Nullable WaitEvent show(@Nullable WaitEvent event) {
         var before = context.waitEvent;
         context.waitEvent = event;
+        context.cancellation.waiting = event == null ? null : Thread.currentThread();
         return before;
     }
 

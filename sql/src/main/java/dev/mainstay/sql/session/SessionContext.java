@@ -24,6 +24,7 @@ import dev.mainstay.sql.txn.store.InternalCommits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -183,7 +184,7 @@ public final class SessionContext {
         this.dispatcher = node.engine().dispatcher(this);
     }
 
-    /// Ends the wait of the session's thread for a lock or a slot. Called by other threads.
+    /// Ends the wait of the session's thread for a lock, a slot or the cluster. Any thread.
     void wake() {
         var transaction = block.begun();
         if (transaction != null) {
@@ -191,6 +192,7 @@ public final class SessionContext {
         }
         sessionLocks.cancel();
         admission.wake();
+        LockSupport.unpark(cancellation.waiting);
     }
 
     public Engine engine() {

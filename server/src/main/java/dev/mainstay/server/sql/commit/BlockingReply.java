@@ -31,14 +31,12 @@ final class BlockingReply<T> implements WakeUp<T> {
     @Nullable T poll(ClusterWait wait, Runnable check) {
         waiter = Thread.currentThread();
         var _ =
-                wait.until(
-                        ClusterWait.CHECK_INTERVAL,
-                        () -> {
-                            if (value == null) {
-                                check.run();
-                            }
-                            return value != null;
-                        });
+                wait.untilWoken(() -> {
+                    if (value == null) {
+                        check.run();
+                    }
+                    return value != null;
+                });
         return value;
     }
 
