@@ -133,6 +133,12 @@ public final class NodeCluster implements Cluster {
         return ask(List.of(member(member)), request).getOrDefault(member, MemberPoll.NO_ANSWER);
     }
 
+    @Override
+    public SortedMap<String, byte[]> askEach(List<String> names, MemberRequest request) {
+        var members = gateway.membership();
+        return ask(names.stream().flatMap(name -> members.named(name).stream()).toList(), request);
+    }
+
     private SortedMap<String, byte[]> ask(List<Member> members, MemberRequest request) {
         return MemberPoll.ask(members, transport, request, ASK_TIMEOUT);
     }

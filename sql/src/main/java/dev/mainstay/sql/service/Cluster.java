@@ -133,6 +133,13 @@ public interface Cluster {
         return new TreeMap<>();
     }
 
+    /// Sends a request to those of these members that still exist.
+    default SortedMap<String, byte[]> askEach(List<String> members, MemberRequest request) {
+        var replies = new TreeMap<String, byte[]>();
+        members.forEach(member -> replies.put(member, ask(member, request)));
+        return replies;
+    }
+
     /// Sends a request to one member. Fails with 42704 if there is no such member.
     byte[] ask(String member, MemberRequest request);
 

@@ -1,7 +1,5 @@
 package dev.mainstay.sql.session.monitor;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.JobStatus;
 import dev.mainstay.sql.service.MemberRequest;
 import dev.mainstay.sql.session.MemberRows;
@@ -10,7 +8,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Builds `ha.jobs`, and what `ha.health` says about jobs, from the reports of the members.
@@ -60,13 +57,15 @@ public final class JobView {
         return rows;
     }
 
-    /// Returns a sentence for each job of these members that needs attention, and their findings.
-    /// Every role may read the sentences.
-    static List<String> problems(
-            List<String> members, BiFunction<String, MemberRequest, byte[]> ask) {
+    /// Returns a sentence for each job that needs attention, and the jobs' findings. Every role may
+    /// read the sentences.
+    ///
+    /// @param replies the [#report] of each member
+    static List<String> problems(Map<String, byte[]> replies) {
         var problems = new ArrayList<String>();
-        for (var member : members) {
-            for (var job : rowsOf(member, ask)) {
+        for (var reply : replies.entrySet()) {
+            var member = reply.getKey();
+            for (var job : MemberRows.decode(reply.getValue())) {
                 if (job.get("findings") instanceof String findings) {
                     problems.add(findings);
                 }
@@ -78,18 +77,5 @@ public final class JobView {
             }
         }
         return problems;
-    }
-
-    private static List<Map<String, @Nullable Object>> rowsOf(
-            String member, BiFunction<String, MemberRequest, byte[]> ask) {
-        try {
-            return MemberRows.decode(ask.apply(member, new MemberRequest.JobStates()));
-        } catch (SqlException e) {
-            if (e.state() != SqlState.UNDEFINED_OBJECT) {
-                throw e;
-            }
-            // The member was removed just now.
-            return List.of();
-        }
     }
 }

@@ -104,7 +104,8 @@ public final class SessionViews implements ServerRows {
 
     @Override
     public List<String> jobProblems(List<String> members) {
-        return JobView.problems(members, context.env.engine().cluster()::ask);
+        return JobView.problems(
+                context.env.engine().cluster().askEach(members, new MemberRequest.JobStates()));
     }
 
     private Map<String, @Nullable Object> archiver() {

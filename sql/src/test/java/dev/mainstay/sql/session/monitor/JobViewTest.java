@@ -6,6 +6,7 @@ import dev.mainstay.sql.service.JobStatus;
 import dev.mainstay.sql.service.JobStatus.State;
 import dev.mainstay.sql.session.MemberRows;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /// What `ha.jobs` and `ha.health` show of a job's error, and to whom.
@@ -44,7 +45,7 @@ class JobViewTest {
                         null,
                         List.of("a is late", "b too"));
 
-        assertThat(JobView.problems(List.of("n0"), (_, _) -> JobView.report(List.of(job))))
+        assertThat(JobView.problems(Map.of("n0", JobView.report(List.of(job)))))
                 .containsExactly("a is late; b too");
     }
 
@@ -52,10 +53,7 @@ class JobViewTest {
     void health_namesTheFailuresThatLast_withoutTheirErrors() {
         var ofOlderBuild = MemberRows.encode(List.of());
 
-        var problems =
-                JobView.problems(
-                        List.of("n0", "n1"),
-                        (member, _) -> member.equals("n1") ? report : ofOlderBuild);
+        var problems = JobView.problems(Map.of("n0", ofOlderBuild, "n1", report));
 
         assertThat(problems).containsExactly("the job \"lasting\" is failing on n1: see ha.jobs");
     }
