@@ -5,6 +5,7 @@ import dev.mainstay.consensus.CannotStartException;
 import dev.mainstay.consensus.Identity;
 import dev.mainstay.consensus.LogOperationException;
 import dev.mainstay.consensus.MemberId;
+import dev.mainstay.consensus.ThreadPriority;
 import dev.mainstay.server.admin.AdminService;
 import dev.mainstay.server.admin.JoinService;
 import dev.mainstay.server.admin.http.HttpPort;
@@ -96,6 +97,7 @@ public final class Node implements AutoCloseable {
             throws IOException, CannotStartException {
         this.config = config;
         this.identity = identity;
+        threads.eventLoop().execute(ThreadPriority::tryRaise);
         releaseBallast(config);
         warnOfSignals(config);
         tls = ConfiguredTls.open(config);

@@ -6,6 +6,7 @@ import dev.mainstay.consensus.LogPosition;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.StateMachine;
+import dev.mainstay.consensus.ThreadPriority;
 import dev.mainstay.consensus.WaitingEntries;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -235,6 +236,7 @@ final class ApplyBridge extends BaseStateMachine {
                 throw new UncheckedIOException(e);
             }
             raftLog = log;
+            ThreadPriority.tryRaise();
             waiting = new LogLookahead(log::get, () -> getLastAppliedTermIndex().getIndex());
         }
         return log;

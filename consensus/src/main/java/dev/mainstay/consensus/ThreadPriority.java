@@ -1,0 +1,61 @@
+package dev.mainstay.consensus;
+
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemoryLayout;
+import java.lang.invoke.MethodHandle;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Gives a thread a larger share of busy processors, where Linux allows it: with `CAP_SYS_NICE`, or
+/// within `RLIMIT_NICE`. The JVM ignores [Thread#setPriority] on Linux.
+///
+/// All sessions of a cluster wait for a few threads of each node. With equal priorities, each of
+/// those threads would get no more processor time than any one of a hundred busy sessions.
+@SuppressWarnings("restricted") // calls the C library
+public final class ThreadPriority {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ThreadPriority.class);
+
+    /// Ten steps of the nice value give a thread the weight of nine others.
+    private static final int NICE_CHANGE = -10;
+
+    /// Keeps threads that this thread starts from inheriting its priority.
+    private static final int SCHED_RESET_ON_FORK = 0x4000_0000;
+
+    /// The functions, which are linked at the first use.
+    private static final class Libc {
+        static final MethodHandle GET_POLICY = link("sched_getscheduler", JAVA_INT);
+        static final MethodHandle SET_POLICY =
+                link("sched_setscheduler", JAVA_INT, JAVA_INT, ADDRESS);
+        static final MethodHandle NICE = link("nice", JAVA_INT);
+    }
+
+    private ThreadPriority() {}
+
+    /// Raises the priority of the calling thread, a platform thread that calls this once.
+    public static void tryRaise() {
+        if (!System.getProperty("os.name").equals("Linux")) {
+            return;
+        }
+        try (var arena = Arena.ofConfined()) {
+            int policy = (int) Libc.GET_POLICY.invokeExact(0) | SCHED_RESET_ON_FORK;
+            if ((int) Libc.SET_POLICY.invokeExact(0, policy, arena.allocate(JAVA_INT)) == 0) {
+                var _ = (int) Libc.NICE.invokeExact(NICE_CHANGE);
+            }
+        } catch (Throwable e) {
+            LOG.debug("a thread keeps its priority", e);
+        }
+    }
+
+    private static MethodHandle link(String name, MemoryLayout... arguments) {
+        var linker = Linker.nativeLinker();
+        return linker.downcallHandle(
+                linker.defaultLookup().findOrThrow(name),
+                FunctionDescriptor.of(JAVA_INT, arguments));
+    }
+}

@@ -1,0 +1,44 @@
+package dev.mainstay.consensus;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+
+@EnabledOnOs(OS.LINUX)
+class ThreadPriorityTest {
+
+    @Test
+    void aThreadGetsThePriorityThatNiceWouldGet_andDoesNotPassItOn() throws Exception {
+        var command = new ProcessBuilder("nice", "-n", "-10", "nice").start();
+        var output = new String(command.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        int allowed = Integer.parseInt(output.strip());
+
+        var values =
+                onNewThread(() -> {
+                    ThreadPriority.tryRaise();
+                    return List.of(niceValue(), onNewThread(ThreadPriorityTest::niceValue));
+                });
+
+        assertThat(values).containsExactly(allowed, Math.max(0, allowed));
+    }
+
+    private static <T> T onNewThread(Callable<T> work) throws Exception {
+        var task = new FutureTask<>(work);
+        Thread.ofPlatform().start(task);
+        return task.get();
+    }
+
+    private static int niceValue() throws IOException {
+        var stat = Files.readString(Path.of("/proc/thread-self/stat"));
+        return Integer.parseInt(stat.substring(stat.lastIndexOf(')')).split(" ", -1)[17]);
+    }
+}
