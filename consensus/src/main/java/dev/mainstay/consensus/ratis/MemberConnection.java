@@ -169,18 +169,11 @@ final class MemberConnection implements Closeable {
         var otherwise = address + " is not found";
         var found =
                 UninterruptibleTask.await(
-                        () -> socketAddress(address), CONNECT_MILLIS_MAX, otherwise);
+                        () -> Member.socketAddress(address), CONNECT_MILLIS_MAX, otherwise);
         if (found.isUnresolved()) {
             throw new IOException(otherwise);
         }
         return found;
-    }
-
-    /// Parses `host:port`, where an IPv6 address is in brackets.
-    static InetSocketAddress socketAddress(String address) {
-        int colon = address.lastIndexOf(':');
-        var host = address.substring(0, colon).replace("[", "").replace("]", "");
-        return new InetSocketAddress(host, Integer.parseInt(address.substring(colon + 1)));
     }
 
     void disconnect() {

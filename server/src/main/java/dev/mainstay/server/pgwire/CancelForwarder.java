@@ -1,9 +1,9 @@
 package dev.mainstay.server.pgwire;
 
+import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.Membership;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.function.Supplier;
@@ -42,13 +42,8 @@ public final class CancelForwarder implements PgPort.RemoteCancel {
     }
 
     private static void send(String address, int processId, CancelKey key) {
-        int colon = address.lastIndexOf(':');
-        var to =
-                new InetSocketAddress(
-                        address.substring(0, colon),
-                        Integer.parseInt(address.substring(colon + 1)));
         try (var socket = new Socket()) {
-            socket.connect(to, TIMEOUT_MILLIS);
+            socket.connect(Member.socketAddress(address), TIMEOUT_MILLIS);
             var secret = key.bytes();
             var request = ByteBuffer.allocate(HEADER_BYTES + secret.length);
             request.putInt(request.capacity()).putInt(StartupPackets.CANCEL).putInt(processId);

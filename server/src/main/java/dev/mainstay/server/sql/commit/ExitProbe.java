@@ -3,7 +3,6 @@ package dev.mainstay.server.sql.commit;
 import dev.mainstay.consensus.Member;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.stream.Stream;
 
@@ -20,11 +19,8 @@ final class ExitProbe {
     }
 
     private static boolean isRefused(String address) {
-        int colon = address.lastIndexOf(':');
         try (var socket = new Socket()) {
-            int port = Integer.parseInt(address.substring(colon + 1));
-            var host = address.substring(0, Math.max(0, colon));
-            socket.connect(new InetSocketAddress(host, port), CONNECT_MILLIS);
+            socket.connect(Member.socketAddress(address), CONNECT_MILLIS);
             return false;
         } catch (ConnectException _) {
             return true;
