@@ -156,7 +156,8 @@ public final class ConditionMonitor implements MemberConditions, AutoCloseable {
     private ConditionReport ownReport() {
         var condition = local.log.condition();
         var report = measured.toBuilder();
-        watches.values().forEach(watch -> report.addAllFailed(watch.failedConnections()));
+        watches.values()
+                .forEach(watch -> report.addAllFailed(watch.failedConnections(report.getBusy())));
         return report.setSyncMillis(condition.syncMillis())
                 .setLagMillis(Math.max(report.getLagMillis(), condition.applyMillis()))
                 .setPausedPercent(pauses.percent())

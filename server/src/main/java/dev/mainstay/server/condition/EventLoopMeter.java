@@ -9,8 +9,8 @@ import java.util.concurrent.Executor;
 /// gRPC port. For one thread, which asks several times a second.
 final class EventLoopMeter {
 
-    private static final Duration SLOW = Duration.ofMillis(400);
-    private static final Duration MEMORY = Duration.ofSeconds(2);
+    private static final Duration SLOW = Duration.ofMillis(150);
+    private static final Duration MEMORY = Duration.ofSeconds(3);
 
     private final Executor eventLoop;
     private CompletableFuture<Void> task = CompletableFuture.completedFuture(null);

@@ -29,9 +29,6 @@ final class HandoverPolicy {
     /// A delay that is noticeable but not serious must last this many times longer.
     private static final int MILD_FACTOR = 4;
 
-    /// The same for calls that run out of time while the event loop is busy.
-    private static final int BUSY_FACTOR = 20;
-
     record Handover(MemberId successor, String reason) {}
 
     private final MemberId self;
@@ -68,12 +65,8 @@ final class HandoverPolicy {
             return null;
         }
         var wait = patience.multipliedBy(1L << doublings);
-        // A burst of load makes the gRPC port slow too, and would follow the leadership.
-        int factor = survey.noticeableDelay(self).isPresent() ? MILD_FACTOR : BUSY_FACTOR;
-        boolean isSerious =
-                (unreachable.isPresent() && !survey.of(self).getBusy())
-                        || survey.seriousDelay(self).isPresent();
-        boolean isOverdue = ages.hasLasted(wait.multipliedBy(factor), "trouble", attempts);
+        boolean isSerious = unreachable.isPresent() || survey.seriousDelay(self).isPresent();
+        boolean isOverdue = ages.hasLasted(wait.multipliedBy(MILD_FACTOR), "trouble", attempts);
         if (!isOverdue && !(isSerious && ages.hasLasted(wait, "serious trouble", attempts))) {
             return null;
         }

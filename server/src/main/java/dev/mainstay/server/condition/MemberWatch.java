@@ -26,8 +26,12 @@ final class MemberWatch implements AutoCloseable {
     private static final Duration CONNECT_PAUSE = Duration.ofSeconds(4);
     private static final Duration REPORT_VALIDITY = Duration.ofSeconds(2);
 
-    /// A new connection has the time of this many polls to get established.
-    private static final int POLLS_PER_CONNECTION = 4;
+    /// A poll counts as failed after this time, unless either node's event loop is busy.
+    private static final Duration ANSWER_TIME = Duration.ofSeconds(1);
+
+    /// A connection is replaced when its polls have failed for this long, and a new connection gets
+    /// three times as long.
+    private static final Duration RECONNECT_TIME = Duration.ofSeconds(2);
 
     /// The blocking calls to other members.
     interface Probes {
@@ -57,8 +61,11 @@ final class MemberWatch implements AutoCloseable {
     /// Written by the polling thread.
     private volatile boolean isPollFailing;
 
-    /// The failures in a row. Polling thread only.
-    private long failedPolls;
+    /// When the running poll is late; null between two polls. Written by the polling thread.
+    private volatile @Nullable Deadline answerDue;
+
+    /// Polling thread only.
+    private Deadline reconnectDue = Deadline.in(RECONNECT_TIME);
 
     /// @param triesPorts whether this node needs connections to the member, as voters do
     MemberWatch(Member member, Probes probes, BooleanSupplier triesPorts) {
@@ -96,19 +103,28 @@ final class MemberWatch implements AutoCloseable {
     }
 
     private void poll() {
+        answerDue = Deadline.in(ANSWER_TIME);
         try {
             receive(probes.poll(member));
             isPollFailing = false;
-            failedPolls = 0;
+            reconnectDue = Deadline.in(RECONNECT_TIME);
         } catch (IOException | RuntimeException e) {
             LOG.debug("{} gives no report", member.id(), e);
             isPollFailing = true;
             // A connection can die in silence, as when a firewall forgets it, and TCP is slow to
             // resume after an outage.
-            if (++failedPolls % POLLS_PER_CONNECTION == 2) {
+            if (reconnectDue.hasPassed()) {
+                reconnectDue = Deadline.in(RECONNECT_TIME.multipliedBy(3));
                 probes.reconnect(member);
             }
+        } finally {
+            answerDue = null;
         }
+    }
+
+    private boolean isPollLate() {
+        var due = answerDue;
+        return isPollFailing || (due != null && due.hasPassed());
     }
 
     private void receive(@Nullable ConditionReport report) {
@@ -139,7 +155,7 @@ final class MemberWatch implements AutoCloseable {
                 failures.remove(port);
             } else if (due.hasPassed()
                     || failures.containsKey(port)
-                    || (isPollFailing && port == Port.RAFT)) {
+                    || (isPollLate() && port == Port.RAFT)) {
                 connect();
             }
         }
@@ -165,8 +181,11 @@ final class MemberWatch implements AutoCloseable {
         return last == null || last.expiry.hasPassed() ? null : last.report;
     }
 
-    List<FailedConnection> failedConnections() {
-        boolean isCut = isPollFailing;
+    /// @param isSelfBusy whether this node's event loop is busy
+    List<FailedConnection> failedConnections(boolean isSelfBusy) {
+        var last = report();
+        boolean isBusy = isSelfBusy || (last != null && last.getBusy());
+        boolean isCut = isBusy ? isPollFailing : isPollLate();
         var reasons = new TreeMap<>(failures);
         if (isCut) {
             reasons.putIfAbsent(Port.GRPC, "no answer");

@@ -9,7 +9,6 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.EOFException;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
@@ -26,7 +25,8 @@ public record PortProbes(
         Function<String, ManagedChannel> connect)
         implements MemberWatch.Probes {
 
-    private static final int CALL_MILLIS = 1_000;
+    /// A busy member may take this long. [MemberWatch] expects any other to answer sooner.
+    private static final int CALL_MILLIS = 4_000;
 
     /// A new connection takes several round trips.
     private static final int CONNECT_MILLIS = 3_000;
@@ -97,11 +97,8 @@ public record PortProbes(
     }
 
     private static void greet(String address) throws IOException {
-        int colon = address.lastIndexOf(':');
-        int port = Integer.parseInt(address.substring(colon + 1));
         try (var socket = new Socket()) {
-            socket.connect(
-                    new InetSocketAddress(address.substring(0, colon), port), CONNECT_MILLIS);
+            socket.connect(Member.socketAddress(address), CONNECT_MILLIS);
             socket.setSoTimeout(CONNECT_MILLIS);
             socket.getOutputStream()
                     .write(ByteBuffer.allocate(8).putInt(8).putInt(GSSENC_REQUEST).array());

@@ -75,15 +75,6 @@ class HandoverPolicyTest {
     }
 
     @Test
-    void aLeaderThatIsTooBusyToAnswer_staysLonger() {
-        reports.block(Port.GRPC, N0, N1, N2);
-        reports.of(N0).setBusy(true);
-
-        assertThat(successorsIn(29)).isEmpty();
-        assertThat(successorsIn(3)).hasSize(1);
-    }
-
-    @Test
     void aLeaderWithoutGrpcInEitherDirection_handsOver() {
         reports.block(Port.GRPC, N0, N1, N2);
         reports.block(Port.GRPC, N1, N0);

@@ -7,6 +7,7 @@ import dev.mainstay.server.condition.FailedConnection.Port;
 import dev.mainstay.support.Await;
 import java.io.IOException;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /// What a node learns about a member whose connections fail in part.
@@ -17,7 +18,7 @@ class MemberWatchTest {
             ConditionReport.newBuilder().setServing(true).build();
 
     /// A network with blocked ports, in which the gRPC connection in use has died in silence.
-    private static final class Network implements MemberWatch.Probes {
+    private static class Network implements MemberWatch.Probes {
         private final Set<Port> blocked;
 
         /// Written by the polling thread.
@@ -57,6 +58,25 @@ class MemberWatchTest {
         }
     }
 
+    @Test
+    void aLateAnswer_isNoBrokenLink_whileAnEventLoopIsBusy() throws Exception {
+        var answer = new CompletableFuture<ConditionReport>();
+        var network =
+                new Network() {
+                    @Override
+                    public ConditionReport poll(Member member) {
+                        return answer.join();
+                    }
+                };
+        try (var watch = new MemberWatch(MEMBER, network, () -> true)) {
+            Await.until("a late poll", () -> !watch.failedConnections(false).isEmpty());
+
+            assertThat(watch.failedConnections(true)).isEmpty();
+        } finally {
+            answer.complete(REPORT);
+        }
+    }
+
     /// A SQL port that has never answered may be closed to the other members on purpose.
     @Test
     void withoutGrpc_theReportComesOverTheRaftPort() throws Exception {
@@ -64,7 +84,7 @@ class MemberWatchTest {
         try (var watch = new MemberWatch(MEMBER, network, () -> true)) {
             Await.until("a report", () -> network.isReplaced && watch.report() != null);
 
-            assertThat(watch.failedConnections())
+            assertThat(watch.failedConnections(false))
                     .extracting(FailedConnection::getPort)
                     .containsExactly(Port.GRPC);
         }
