@@ -44,6 +44,12 @@ final class FlowControl {
         voters.put(voter, new Voter(report, matchIndex));
     }
 
+    /// Returns the backlog that a voter has last reported. Any thread.
+    long backlogMillis(MemberId member) {
+        var voter = voters.get(member);
+        return voter == null ? 0 : voter.report.backlogMillis();
+    }
+
     /// Returns the least time between two entries.
     long intervalNanos(long committed) {
         long now = nanoTime.getAsLong();

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.ratis.protocol.RaftPeer;
@@ -26,6 +27,9 @@ final class GroupChanges {
 
     /// A voter that is at most this many entries behind the leader keeps up with it.
     private static final long LAG_ENTRIES_MAX = 100;
+
+    /// A named successor may need this long to apply the entries that it has.
+    private static final long BACKLOG_MILLIS_MAX = 1_000;
 
     /// No preparation for a transfer.
     static final Supplier<Runnable> AT_ONCE = () -> () -> {};
@@ -94,14 +98,38 @@ final class GroupChanges {
         if (MemberLists.isAnyPreferred(server.voters())) {
             resetPriorities(server, timeout);
         }
+        // The successor stores the last entries and its term before it asks for votes.
+        var limit = shorter(offerTimeout.plusMillis(4 * followers.syncMillis()), timeout);
+        if (target != null) {
+            awaitCaughtUp(server, target, limit, Deadline.in(timeout));
+        }
         var resumption = preparation.get();
         try {
-            // The successor stores the last entries and its term before it asks for votes.
-            var limit = offerTimeout.plusMillis(4 * followers.syncMillis());
-            offer(server, to, shorter(limit, timeout));
+            offer(server, to, limit);
         } finally {
             resumption.run();
         }
+    }
+
+    /// Waits, while writes go on, until the successor gets new entries within `round` and has
+    /// little left to apply. Otherwise nobody could write until it had caught up.
+    private void awaitCaughtUp(RatisServer server, MemberId successor, Duration round, Deadline end)
+            throws LogOperationException, InterruptedException {
+        var reports = ApplyBridge.of(server.division()).flowControl();
+        do {
+            long goal = server.division().getInfo().getLastAppliedIndex();
+            BooleanSupplier isClose =
+                    () ->
+                            followers.matchIndex(successor).value() >= goal
+                                    && reports.backlogMillis(successor) < BACKLOG_MILLIS_MAX;
+            boolean isCaughtUp = Deadline.in(round).earlier(end).await(POLL_INTERVAL, isClose);
+            requireLeader(server);
+            if (isCaughtUp) {
+                return;
+            }
+        } while (!end.hasPassed());
+        throw new LogOperationException(
+                Kind.TIMED_OUT, successor.name() + " has not caught up with the leader");
     }
 
     /// Transfers leadership because the local disk is nearly full. Fails if all other disks are as

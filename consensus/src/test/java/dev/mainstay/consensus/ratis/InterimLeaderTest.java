@@ -1,6 +1,7 @@
 package dev.mainstay.consensus.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.consensus.LeadershipOffer;
 import dev.mainstay.support.Await;
@@ -45,6 +46,31 @@ final class InterimLeaderTest {
             }
             Await.until("it has caught up", () -> behind.machine().has("after"));
             assertThat(behind.machine().commands()).isEqualTo(other.machine().commands());
+        }
+    }
+
+    @Test
+    void aSwitchover_waitsUntilItsTargetHasApplied_andWritesGoOn() throws Exception {
+        try (var group = LocalGroup.started(root, 3)) {
+            var leader = group.awaitLeader();
+            var behind = group.followersOf(leader).getFirst();
+            var other = group.followersOf(leader).getLast();
+            // Each commit then brings the leader a report of the member that is behind.
+            group.firewall().cut(leader.id(), other.id());
+
+            synchronized (behind.machine()) {
+                leader.commit("first");
+                leader.commit("second");
+                Await.until("a backlog", () -> behind.log().condition().applyMillis() > 1_000);
+                leader.commit("third");
+
+                assertThatThrownBy(() ->
+                                leader.log().transferLeadership(behind.id(), TIMEOUT.dividedBy(2)))
+                        .hasMessageContaining("has not caught up");
+                leader.commit("fourth");
+            }
+            leader.log().transferLeadership(behind.id(), Duration.ofSeconds(30));
+            Await.until("it leads", () -> behind.log().status().isReady());
         }
     }
 
