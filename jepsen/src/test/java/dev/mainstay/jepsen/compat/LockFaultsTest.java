@@ -89,6 +89,26 @@ class LockFaultsTest {
         }
     }
 
+    @Test
+    void aLeaderThatWasFrozenBehindAFirewall_answersNoHolderOfALostLock() throws Exception {
+        try (var holder = connect(leader)) {
+            Queries.rows(holder, "begin isolation level repeatable read;" + LOCK);
+            arena.process(leader).pause();
+            try {
+                for (int other : List.of(follower, third)) {
+                    sever(other, leader, true);
+                    sever(leader, other, true);
+                }
+                run(third, LOCK);
+            } finally {
+                arena.process(leader).resume();
+            }
+
+            assertThatThrownBy(() -> Queries.rows(holder, "select 1"))
+                    .isInstanceOf(SQLException.class);
+        }
+    }
+
     private static void sever(int from, int to, boolean refuses) throws IOException {
         var links = arena.links().orElseThrow();
         if (refuses) {

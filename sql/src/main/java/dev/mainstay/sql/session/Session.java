@@ -301,6 +301,7 @@ public final class Session implements AutoCloseable {
     public void beginMessage() {
         context.cancellation.beginWork();
         // After a pause of the process, a message may be faster than the timer.
+        context.sessionLocks.awaitCertainty();
         if (context.locks.mustEndSession()) {
             terminate();
         }

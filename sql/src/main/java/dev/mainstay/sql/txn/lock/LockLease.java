@@ -28,6 +28,10 @@ public final class LockLease {
     /// [#UNCONFIRMED_MAX].
     public static final Duration WAIT_IF_REFUSED = Duration.ofMillis(1_600);
 
+    /// A leader's own sessions get no answer while its last renewal is older than this. So none
+    /// confirms a lock after [#WAIT_IF_REFUSED], even if a pause has kept the leader from counting.
+    private static final Duration RECENT = Duration.ofMillis(1_250);
+
     private final LongSupplier clock;
     private final BooleanSupplier isEndless;
 
@@ -63,6 +67,12 @@ public final class LockLease {
     /// Ends the lease for good.
     public synchronized void giveUp() {
         isGivenUp = true;
+    }
+
+    /// Returns whether the last renewal is within [#RECENT].
+    public boolean isRecent() {
+        return !end.hasPassedAt(clock.getAsLong() + HOLD.minus(RECENT).toNanos())
+                || isEndless.getAsBoolean();
     }
 
     public boolean isValid() {

@@ -336,16 +336,20 @@ public final class OwnedLocks {
     }
 
     private boolean hasExpired() {
-        var present = owner;
-        return hasAdvisory && present != null && !present.lease().isValid() && held.size() > 0;
+        var present = advisoryOwner();
+        return present != null && !present.lease().isValid() && held.size() > 0;
+    }
+
+    /// Returns the owner if it was granted an advisory lock. Any thread.
+    @Nullable LockOwner advisoryOwner() {
+        return hasAdvisory ? owner : null;
     }
 
     /// Whether the session believes in an advisory lock that the leader of `term` does not know.
     /// Any thread.
     boolean reliesOnTermBefore(long term) {
-        var present = owner;
-        return hasAdvisory
-                && !isOnNode
+        var present = advisoryOwner();
+        return !isOnNode
                 && present != null
                 && (present.tenure().term() < term || loss != LockLoss.NONE);
     }
@@ -558,9 +562,8 @@ public final class OwnedLocks {
 
     /// Adds the held table and advisory locks and the awaited lock to a list. Any thread.
     void listInto(List<LockStatus> shown) {
-        int pid = session;
-        if (pid != 0) {
-            held.listInto(shown, pid);
+        if (session != 0) {
+            held.listInto(shown, session);
             var awaited = awaited();
             if (awaited != null) {
                 shown.add(awaited);

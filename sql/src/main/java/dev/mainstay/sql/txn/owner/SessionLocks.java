@@ -1,13 +1,16 @@
 package dev.mainstay.sql.txn.owner;
 
 import dev.mainstay.sql.txn.lock.DatabaseKeys;
+import dev.mainstay.sql.txn.lock.LockLease;
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.LockStatus;
 import dev.mainstay.sql.txn.lock.LockWait;
 import dev.mainstay.sql.txn.lock.RowLockMode;
 import dev.mainstay.statemachine.mvcc.Key;
+import dev.mainstay.support.Deadline;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -22,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 public final class SessionLocks {
     /// How long an unlock waits for a commit of the session that the log has not decided yet.
     private static final long PATIENCE_SECONDS = 2;
+
+    private static final Duration POLL = Duration.ofMillis(20);
 
     private final int processId;
     public final int database;
@@ -233,6 +238,22 @@ public final class SessionLocks {
     /// Whether another session may have had one of the advisory locks. Any thread.
     public boolean hasLost() {
         return inCluster.hasLost();
+    }
+
+    /// Whether a later leader may have taken this node for dead, and granted its advisory locks.
+    boolean isInDoubt() {
+        var owner = inCluster.advisoryOwner();
+        return owner != null && owner.tenure().lease() == null && !owner.lease().isRecent();
+    }
+
+    /// Waits until the advisory locks are certainly held or lost. The node's timer decides that, by
+    /// a renewal or a reclaim, and else the lease ends.
+    public void awaitCertainty() {
+        if (isInDoubt()) {
+            var _ =
+                    Deadline.in(LockLease.HOLD)
+                            .awaitUninterruptibly(POLL, () -> !isInDoubt() || hasLost());
+        }
     }
 
     /// Clears an earlier loss of locks. Call it once the session has released all its advisory

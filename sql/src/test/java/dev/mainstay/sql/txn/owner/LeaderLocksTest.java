@@ -260,6 +260,20 @@ class LeaderLocksTest {
     }
 
     @Test
+    void aLeaderThatWasFrozenBehindAFirewall_confirmsNoAdvisoryLock() {
+        var clock = new AtomicLong();
+        first.setLeaseClock(clock::get);
+        var session = leader.newSession(1, DatabaseKeys.FIRST);
+        assertThat(lock(session)).isTrue();
+        assertThat(session.isInDoubt()).isFalse();
+
+        clock.set((long) (LockLease.WAIT_IF_REFUSED.toNanos() / 1.25));
+        assertThat(session.isInDoubt()).isTrue();
+        leader.lockOwners().followLeader();
+        assertThat(session.isInDoubt()).as("after a renewal").isFalse();
+    }
+
+    @Test
     void aNewLeader_grantsRowsAtOnce_andAdvisoryLocksAfterTheOlderLeases() {
         var leasesEnd = new CompletableFuture<Boolean>();
         second.setLeaseWait(leasesEnd::join);
