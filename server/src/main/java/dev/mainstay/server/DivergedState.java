@@ -2,14 +2,18 @@ package dev.mainstay.server;
 
 import dev.mainstay.consensus.LogOperationException;
 import dev.mainstay.server.cluster.EventLog;
+import dev.mainstay.server.cluster.HistoryComparison;
+import dev.mainstay.server.follow.PulledLog;
 import dev.mainstay.server.site.ForkImages;
 import dev.mainstay.sql.service.Cluster.Event;
+import dev.mainstay.statemachine.Store;
 import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +33,12 @@ final class DivergedState {
     /// The copy of the present divergence. Volatile: written by [#runUpkeep].
     private volatile @Nullable Path copy;
 
+    /// The copy of [#keepIfLost], until it has an event.
+    private final AtomicReference<@Nullable Path> unannounced = new AtomicReference<>();
+
+    /// The log index of that copy. Volatile: each attempt to install has a thread of its own.
+    private volatile long keptIndex = -1;
+
     private @Nullable Event unrecorded;
     private Deadline nextSend = Deadline.now();
 
@@ -41,11 +51,30 @@ final class DivergedState {
         isReplacementDue.set(true);
     }
 
+    /// Keeps a copy if the leader's checkpoint lacks commits of this member. An exception keeps the
+    /// checkpoint from being installed. A node that pulls its entries goes by timelines instead.
+    void keepIfLost(Store checkpoint) throws IOException {
+        var own = node.machine.store();
+        long index = own.position().index();
+        if (copy == null
+                && index != keptIndex
+                && !(node.log instanceof PulledLog)
+                && HistoryComparison.haveParted(own, checkpoint)) {
+            unannounced.set(saveCopy());
+            keptIndex = index;
+        }
+    }
+
     void runUpkeep() throws IOException, InterruptedException {
+        var kept = unannounced.getAndSet(null);
+        if (kept != null) {
+            announce("had commits that the majority has lost" + keptIn(kept));
+        }
         if (node.gateway.isDiverged()) {
             stopLeading();
             if (copy == null) {
-                keepCopy();
+                copy = saveCopy();
+                announce(describe());
             }
             if (isReplacementDue.getAndSet(false)) {
                 node.log.replaceState();
@@ -68,11 +97,13 @@ final class DivergedState {
         }
     }
 
-    private void keepCopy() throws IOException {
+    private Path saveCopy() throws IOException {
         var images =
                 new ForkImages(node.config.directory(), node.identity.group(), node.machine::store);
-        copy = images.saveCopy(node.config.raft().diskReserveBytes());
-        var detail = describe();
+        return images.saveCopy(node.config.raft().diskReserveBytes());
+    }
+
+    private void announce(String detail) {
         LOG.error("this member {}", detail);
         unrecorded = EventLog.diverged(node.gateway, detail);
     }
@@ -110,6 +141,10 @@ final class DivergedState {
                         : "has other data than the majority";
         return kept == null
                 ? problem + ": it keeps its data until it has written a copy"
-                : problem + ": its data are kept in " + kept + ", which mainstay restore opens";
+                : problem + keptIn(kept);
+    }
+
+    private static String keptIn(Path file) {
+        return ": its data are kept in " + file + ", which mainstay restore opens";
     }
 }

@@ -104,7 +104,8 @@ final class NodeReplication {
         machine =
                 new GroupStateMachine(
                         openDirectory(),
-                        new StoreFiles(config.storage(), feed, gateway.leaseListener()),
+                        new StoreFiles(config.storage(), feed, gateway.leaseListener())
+                                .inspecting(diverged::keepIfLost),
                         gateway.awaited(),
                         threads::later,
                         holds);

@@ -25,6 +25,17 @@ class RestartTest {
 
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
+    private static final String FILL_LOG =
+            """
+            DO $$ BEGIN
+              CREATE TABLE IF NOT EXISTS filler (id uuid);
+              FOR i IN 1..200 LOOP
+                INSERT INTO filler SELECT gen_random_uuid() FROM generate_series(1, 200);
+                COMMIT;
+              END LOOP;
+            END $$
+            """;
+
     @TempDir private Path folder;
     private final List<ServerProcess> nodes = new ArrayList<>();
 
@@ -33,11 +44,13 @@ class RestartTest {
         nodes.forEach(ServerProcess::kill);
     }
 
-    private void found(int count) throws IOException {
+    private void found(int count, String... settings) throws IOException {
         nodes.addAll(ServerProcess.create(folder, count));
         for (var node : nodes) {
             node.configure(
-                    ServerProcess.setting("cluster.peers", nodes), "startup.warm_up = false");
+                    ServerProcess.setting("cluster.peers", nodes),
+                    "startup.warm_up = false",
+                    String.join("\n", settings));
             node.start();
         }
         nodes.getFirst().awaitHealth(count > 2 ? "ok" : "critical", count);
@@ -83,9 +96,8 @@ class RestartTest {
         assertRestores(backup, "1");
     }
 
-    @Test
-    void whenTwoVolumesArePutBack_theThirdMemberKeepsTheLostCommits() throws IOException {
-        found(3);
+    /// Leaves the third node stopped, and the only one with the number 2.
+    private void putTwoVolumesBack() throws IOException {
         var majority = List.copyOf(nodes.subList(0, 2));
         var third = nodes.getLast();
         for (var node : majority) {
@@ -100,18 +112,49 @@ class RestartTest {
             Files.move(Path.of(node.directory() + ".old"), node.directory());
             node.start();
         }
+        nodes.getFirst().write(3);
+    }
+
+    @Test
+    void whenTwoVolumesArePutBack_theThirdMemberKeepsTheLostCommits() throws IOException {
+        found(3);
+        putTwoVolumesBack();
         var first = nodes.getFirst();
-        first.write(3);
+        var third = nodes.getLast();
         third.start();
 
         first.awaitSql("SELECT member FROM ha.events WHERE event = 'diverged'", "n2");
         first.awaitSql(
                 "SELECT detail FROM ha.health", ".*n2 has commits that the majority has lost.*");
         assertThat(third.sql("SELECT count(*) FROM t")).startsWith("57P03");
+        assertCopyHasTheLostCommit();
+    }
+
+    @Test
+    void aMemberKeepsTheLostCommits_alsoIfTheOthersHavePurgedTheirLogs() throws IOException {
+        found(
+                3,
+                "log.segment_bytes = 64KiB",
+                "log.kept_entries = 10",
+                "log.checkpoint_bytes = 128KiB");
+        putTwoVolumesBack();
+        var first = nodes.getFirst();
+        var third = nodes.getLast();
+        first.awaitSql(FILL_LOG, "");
+        third.start();
+
+        third.awaitJournal("adopted a checkpoint");
+        third.awaitNumbers("1,3");
+        first.awaitSql("SELECT member FROM ha.events WHERE event = 'diverged'", "n2");
+        assertCopyHasTheLostCommit();
+    }
+
+    private void assertCopyHasTheLostCommit() throws IOException {
         assertRestores(
-                first.sql(
-                        "SELECT substring(detail FROM 'kept in (.*),') FROM ha.events WHERE event ="
-                                + " 'diverged'"),
+                nodes.getFirst()
+                        .sql(
+                                "SELECT substring(detail FROM 'kept in (.*),') FROM ha.events WHERE"
+                                        + " event = 'diverged'"),
                 "1,2");
     }
 

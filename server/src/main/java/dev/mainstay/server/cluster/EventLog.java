@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// event.
 public final class EventLog {
 
-    private static final String PREFIX = "event.";
+    static final String PREFIX = "event.";
 
     /// A diverged member writes its own event, and cannot know the next number. Releases up to 0.4
     /// do not know that kind of event, and do not read these settings.

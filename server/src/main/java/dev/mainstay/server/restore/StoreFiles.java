@@ -22,6 +22,12 @@ public final class StoreFiles implements GroupStateMachine.StoreOpener {
     private final RocksSettings settings;
     private final ChangeFeed feed;
     private final LeaseListener leases;
+    private Inspection inspection = _ -> {};
+
+    /// A further check of a checkpoint that is about to replace the state.
+    public interface Inspection {
+        void check(Store checkpoint) throws IOException;
+    }
 
     public StoreFiles(NodeConfig.Storage storage, ChangeFeed feed, LeaseListener leases) {
         this(settings(storage), feed, leases);
@@ -31,6 +37,12 @@ public final class StoreFiles implements GroupStateMachine.StoreOpener {
         this.settings = settings;
         this.feed = feed;
         this.leases = leases;
+    }
+
+    /// Sets the inspection. Call this before the first use.
+    public StoreFiles inspecting(Inspection further) {
+        inspection = further;
+        return this;
     }
 
     private static RocksSettings settings(NodeConfig.Storage storage) {
@@ -73,6 +85,7 @@ public final class StoreFiles implements GroupStateMachine.StoreOpener {
                         "the checkpoint does not match its own digest at log index "
                                 + kept.index());
             }
+            inspection.check(store);
             return store.position();
         }
     }
