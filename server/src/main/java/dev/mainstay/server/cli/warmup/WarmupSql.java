@@ -48,11 +48,28 @@ final class WarmupSql {
                     "SELECT n FROM warmup",
                     "DROP TABLE warmup");
 
+    /// What a follower's sessions and a monitor need at once after a restart or a failover.
+    private static final List<String> ROUTED =
+            List.of(
+                    "SET ha.route = leader",
+                    "CREATE TABLE routed (id serial PRIMARY KEY, n int UNIQUE)",
+                    "INSERT INTO routed (n) VALUES (1), (2)",
+                    "INSERT INTO routed (n) VALUES (1)",
+                    "BEGIN ISOLATION LEVEL SERIALIZABLE",
+                    "SELECT pg_advisory_xact_lock(1), (SELECT max(n) FROM routed)",
+                    "SELECT * FROM routed WHERE id = 1 FOR UPDATE",
+                    "UPDATE routed SET n = n + 2 WHERE id = 1",
+                    "COMMIT",
+                    "SELECT * FROM ha.health",
+                    "DROP TABLE routed",
+                    "RESET ha.route");
+
     private WarmupSql() {}
 
     static void run(String host, int port) throws IOException {
         try (var client = new WireClient(new Socket(host, port));
                 var other = new WireClient(new Socket(host, port))) {
+            runEach(client, ROUTED);
             runEach(client, STATEMENTS);
             try {
                 var transactions = new TypicalTransactions(client, other);
