@@ -10,7 +10,6 @@ import dev.mainstay.jepsen.workload.WorkloadTarget;
 import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -31,10 +30,6 @@ final class RunDriver {
 
     /// The faults after which a node may log a disk error and exit.
     private static final List<String> BAD_DISKS = List.of("disk/full", "disk/sync-error");
-
-    /// The first calls of all workloads keep the cold JVMs of a small machine busy for half a
-    /// minute.
-    private static final Duration WARM_UP_PER_WORKLOAD = Duration.ofSeconds(2);
 
     private final Arena arena;
     private final RunPlan task;
@@ -151,21 +146,17 @@ final class RunDriver {
         var crew = new Workers();
         Map<String, String> left;
         try {
-            var first = begun.stream().filter(workload -> !workload.needsWarmNodes()).toList();
-            var later = begun.stream().filter(Workload::needsWarmNodes).toList();
-            start(first, site, crew);
-            if (!later.isEmpty()) {
-                var _ =
-                        stop.await(
-                                WARM_UP_PER_WORKLOAD.toMillis() * first.size(),
-                                TimeUnit.MILLISECONDS);
-                start(later, site, crew);
-            }
+            start(begun, site, crew);
             phase = Phase.FAULTS;
             left = faults(recorder);
             phase = Phase.RECOVERY;
             awaitServing();
-            var _ = stop.await(task.timing().recovery().toMillis(), TimeUnit.MILLISECONDS);
+            if (begun.stream().anyMatch(Workload::judgesTime)) {
+                // Also in a run that is cut short, or a node would have no time to recover.
+                Thread.sleep(task.timing().recovery());
+            } else {
+                var _ = stop.await(task.timing().recovery().toMillis(), TimeUnit.MILLISECONDS);
+            }
         } finally {
             // No worker may outlive the run, even after an error.
             findings.workers(crew.stop(task.timing().call().plusSeconds(5)));
@@ -179,7 +170,7 @@ final class RunDriver {
     private static void start(List<Workload> workloads, WorkloadTarget site, Workers crew) {
         for (var workload : workloads) {
             for (var worker : workload.workers(site)) {
-                crew.start(workload.name(), worker);
+                crew.start(workload, worker);
             }
         }
     }

@@ -1,6 +1,7 @@
 package dev.mainstay.jepsen.torture;
 
 import dev.mainstay.jepsen.workload.Worker;
+import dev.mainstay.jepsen.workload.Workload;
 import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,7 +12,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
-/// Runs the workers of all workloads, each on its own virtual thread and at its own rate.
+/// Runs the workers of all workloads, each on its own thread and at its own rate.
 final class Workers {
 
     private final CountDownLatch stop = new CountDownLatch(1);
@@ -19,13 +20,12 @@ final class Workers {
     private final Queue<String> problems = new ConcurrentLinkedQueue<>();
 
     /// Starts a worker's thread.
-    ///
-    /// @param workload the workload's name, for messages
-    void start(String workload, Worker worker) {
+    void start(Workload workload, Worker worker) {
+        Thread.Builder kind =
+                workload.judgesTime() ? Thread.ofPlatform().daemon() : Thread.ofVirtual();
         var thread =
-                Thread.ofVirtual()
-                        .name(workload + "-" + threads.size())
-                        .unstarted(() -> work(workload, worker));
+                kind.name(workload.name() + "-" + threads.size())
+                        .unstarted(() -> work(workload.name(), worker));
         threads.add(thread);
         thread.start();
     }

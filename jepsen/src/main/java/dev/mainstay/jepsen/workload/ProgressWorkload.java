@@ -37,7 +37,7 @@ final class ProgressWorkload implements Workload {
     }
 
     @Override
-    public boolean needsWarmNodes() {
+    public boolean judgesTime() {
         return true;
     }
 

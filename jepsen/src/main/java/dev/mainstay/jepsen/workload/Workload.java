@@ -28,9 +28,10 @@ public interface Workload {
         return false;
     }
 
-    /// Returns whether the workload limits waits, and so starts only when the others have warmed
-    /// up.
-    default boolean needsWarmNodes() {
+    /// Returns whether the workload judges how long its calls take. Its workers then get platform
+    /// threads, because a virtual thread queues behind all other workers, even while it holds a
+    /// lock.
+    default boolean judgesTime() {
         return false;
     }
 
