@@ -1,5 +1,6 @@
 package dev.mainstay.consensus.ratis;
 
+import dev.mainstay.consensus.Member;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.Socket;
@@ -68,7 +69,7 @@ final class DeadLeaderDetector {
 
     static boolean isRefused(String address) throws IOException {
         try (var socket = new Socket()) {
-            socket.connect(MemberConnection.socketAddress(address), CONNECT_MILLIS_MAX);
+            socket.connect(Member.socketAddress(address), CONNECT_MILLIS_MAX);
             return false;
         } catch (ConnectException _) {
             return true;

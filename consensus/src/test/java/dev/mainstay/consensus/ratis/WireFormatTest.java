@@ -3,6 +3,7 @@ package dev.mainstay.consensus.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.mainstay.consensus.Member;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -125,8 +126,7 @@ class WireFormatTest {
 
     @Test
     void anAddress_mayBeOfEitherKind() {
-        assertThat(MemberConnection.socketAddress("127.0.0.1:7402").getPort()).isEqualTo(7402);
-        assertThat(MemberConnection.socketAddress("[::1]:7402").getAddress().isLoopbackAddress())
-                .isTrue();
+        assertThat(Member.socketAddress("127.0.0.1:7402").getPort()).isEqualTo(7402);
+        assertThat(Member.socketAddress("[::1]:7402").getAddress().isLoopbackAddress()).isTrue();
     }
 }
