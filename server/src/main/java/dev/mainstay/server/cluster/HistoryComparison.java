@@ -2,12 +2,13 @@ package dev.mainstay.server.cluster;
 
 import dev.mainstay.sql.service.Cluster.Event;
 import dev.mainstay.statemachine.Store;
+import dev.mainstay.statemachine.mvcc.Position;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Finds out from the recorded elections whether a checkpoint continues a member's state. Raft
-/// guarantees that it does, unless a majority was put back to old data. Once that majority has
-/// purged its log, the member with the lost commits merely seems to be behind.
+/// Finds out whether a checkpoint continues a member's state. Raft guarantees that it does, unless
+/// a majority was put back to old data. Once that majority has purged its log, the member with the
+/// lost commits merely seems to be behind.
 public final class HistoryComparison {
 
     /// @param lsn from which the leader continued; it is beyond all commits of earlier terms
@@ -17,6 +18,21 @@ public final class HistoryComparison {
 
     /// Returns true if `own` certainly has commits that the later `checkpoint` lacks.
     public static boolean haveParted(Store own, Store checkpoint) {
+        return lacksNewestRevision(own.position(), checkpoint)
+                || hasOtherElections(own, checkpoint);
+    }
+
+    /// Goes by commit times, which never decrease. The checkpoint keeps them only with its history.
+    private static boolean lacksNewestRevision(Position own, Store checkpoint) {
+        try (var view = checkpoint.openReadView()) {
+            long oldest = Math.max(1, Math.min(view.historyFloor(), view.outcomeFloor()));
+            return own.revision() > oldest && checkpoint.revisionAt(own.micros()) < own.revision();
+        }
+    }
+
+    /// Goes by the recorded elections, which are kept far longer. A leader notes its LSN a moment
+    /// after its election, so this misses a loss that is smaller than the commits of that moment.
+    private static boolean hasOtherElections(Store own, Store checkpoint) {
         var position = own.position();
         var known = events(own);
         for (var named : events(checkpoint).entrySet()) {
