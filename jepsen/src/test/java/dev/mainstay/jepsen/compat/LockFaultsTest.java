@@ -85,7 +85,7 @@ class LockFaultsTest {
             run(third, LOCK);
 
             assertThat(sleep).isDone();
-            assertThatThrownBy(sleep::get).hasMessageContaining("terminating connection");
+            assertThatThrownBy(sleep::get).hasMessageContaining("has lost an advisory lock");
         }
     }
 
@@ -105,7 +105,7 @@ class LockFaultsTest {
             }
 
             assertThatThrownBy(() -> Queries.rows(holder, "select 1"))
-                    .isInstanceOf(SQLException.class);
+                    .hasMessageContaining("has lost an advisory lock");
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.session;
 
+import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.AdvisoryLocks;
 import dev.mainstay.sql.txn.lock.LockWait;
@@ -27,6 +28,9 @@ public final class HeldAdvisoryLocks implements AdvisoryLocks {
 
     /// Whether any lock is held. Volatile: other threads read it in [#mustEndSession].
     private volatile boolean hasLocks;
+
+    /// Outlasts a late renewal of the lease. Volatile: set by any thread.
+    volatile boolean isEndingSession;
 
     private record Lock(Name name, boolean isShared) {
         Lock(LockNumber number, boolean isShared) {
@@ -167,6 +171,18 @@ public final class HeldAdvisoryLocks implements AdvisoryLocks {
     /// Whether the session believes that it holds a lock which another session may have had. As in
     /// PostgreSQL, a client can learn of that only through the end of its session. Any thread.
     boolean mustEndSession() {
-        return hasLocks && locks.hasLost();
+        if (hasLocks && locks.hasLost()) {
+            isEndingSession = true;
+        }
+        return isEndingSession;
+    }
+
+    /// Returns the error with which such a session ends.
+    static SqlException lost() {
+        return new SqlException(
+                        SqlState.ADMIN_SHUTDOWN,
+                        "terminating connection because it has lost an advisory lock")
+                .withDetail(
+                        "The leader was out of reach, and another session may have had the lock.");
     }
 }

@@ -207,6 +207,9 @@ public final class InterruptScope implements HeapUser.Owner, ClusterWait.Waiter 
         if (timeout != null) {
             return timeout;
         }
+        if (context.locks.isEndingSession) {
+            return HeldAdvisoryLocks.lost();
+        }
         if (hasOverdueSnapshot) {
             return new SqlException(
                     SqlState.SNAPSHOT_TOO_OLD,

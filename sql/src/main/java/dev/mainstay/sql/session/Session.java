@@ -274,12 +274,7 @@ public final class Session implements AutoCloseable {
         }
         if (context.locks.mustEndSession()) {
             terminate();
-            return new SqlException(
-                            SqlState.ADMIN_SHUTDOWN,
-                            "terminating connection because it has lost an advisory lock")
-                    .withDetail(
-                            "The leader was out of reach, and another session may have had the"
-                                    + " lock.");
+            return HeldAdvisoryLocks.lost();
         }
         return explained;
     }

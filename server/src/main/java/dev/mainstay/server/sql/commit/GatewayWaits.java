@@ -5,6 +5,7 @@ import static dev.mainstay.server.sql.commit.CommitVerdicts.unavailable;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Readiness;
+import dev.mainstay.server.gateway.WakeUp;
 import dev.mainstay.sql.error.BlockingCalls;
 import dev.mainstay.sql.error.ClusterWait;
 import dev.mainstay.sql.error.SqlException;
@@ -14,6 +15,7 @@ import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.support.Deadline;
 import dev.mainstay.support.LsnText;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -114,6 +116,16 @@ final class GatewayWaits {
     /// Asks the gateway whether a read may run, and waits for the answer.
     void awaitReadBarrier(Deadline deadline, BiConsumer<Deadline, Consumer<Readiness>> question) {
         awaitReady(WaitEvent.READ_BARRIER, deadline, question);
+    }
+
+    /// Waits for every acknowledged commit, but gives up at the deadline without an error.
+    void tryCatchUp(Deadline deadline) {
+        var isOver = new CompletableFuture<Readiness>();
+        WakeUp<Readiness> ready = isOver::complete;
+        if (!gateway.isCutOff()) {
+            gateway.whenLeased(deadline, ready);
+            var _ = ClusterWait.of(WaitEvent.READ_BARRIER, deadline).untilDone(isOver);
+        }
     }
 
     private void awaitReady(

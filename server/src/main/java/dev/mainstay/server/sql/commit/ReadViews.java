@@ -96,13 +96,7 @@ final class ReadViews {
             waits.pollVoters();
             return;
         }
-        try {
-            waits.awaitReadBarrier(Deadline.in(timeout), gateway::whenLeased);
-        } catch (SqlException e) {
-            if (e.isInterrupt()) {
-                throw e;
-            }
-        }
+        waits.tryCatchUp(Deadline.in(timeout));
     }
 
     private void awaitFresh(Recency recency) {
