@@ -1,5 +1,6 @@
 package dev.mainstay.consensus.ratis;
 
+import dev.mainstay.consensus.ThreadPriority;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -46,6 +47,7 @@ final class Heartbeats {
     }
 
     private void run() {
+        ThreadPriority.tryRaise();
         while (appender.isRunning()) {
             appender.disconnectIfStuck();
             long wait = appender.millisToHeartbeat();
