@@ -101,6 +101,9 @@ class ImpairedMembersTest {
 
         slowSyncs(hung, 3_600_000);
 
+        // Later the node exits, and health would name it as any dead node.
+        awaitAnswer(
+                after(hung), HEALTH, "critical: .*n%d needs .* to sync its disk.*".formatted(hung));
         assertOthersServeAndName(hung);
         assertOnlyMayFail(hung);
     }

@@ -9,8 +9,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// One direction of a relayed connection. A virtual thread reads and, while the link is unimpaired,
-/// also writes. A second thread writes delayed chunks in order.
+/// One direction of a relayed connection. One thread reads and, while the link is unimpaired, also
+/// writes. A second thread writes delayed chunks in order.
 ///
 /// Held-back data arrives once the link heals, as it would after TCP's retransmission.
 final class RelayedStream implements Runnable {
