@@ -1,7 +1,6 @@
 package dev.mainstay.sql.session.monitor;
 
 import dev.mainstay.sql.service.JobStatus;
-import dev.mainstay.sql.service.MemberRequest;
 import dev.mainstay.sql.session.MemberRows;
 import java.util.ArrayList;
 import java.util.HashMap;
