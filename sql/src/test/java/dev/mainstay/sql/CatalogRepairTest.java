@@ -8,6 +8,7 @@ import dev.mainstay.sql.catalog.CatalogSnapshot;
 import dev.mainstay.sql.catalog.NotNull;
 import dev.mainstay.sql.catalog.SessionCatalog;
 import dev.mainstay.sql.catalog.UserType;
+import dev.mainstay.sql.engine.SqlEngine;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.MemoryReplica;

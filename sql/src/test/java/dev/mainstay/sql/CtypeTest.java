@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.mainstay.sql.script.Player;
 import dev.mainstay.sql.script.Script;
 import dev.mainstay.sql.script.Server;
-import dev.mainstay.sql.session.Login;
+import dev.mainstay.sql.session.client.Login;
 import dev.mainstay.sql.txn.MemoryReplica;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterEach;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.sql.maintenance.IndexUpgrade;
-import dev.mainstay.sql.session.InternalSession;
-import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
-import dev.mainstay.sql.session.SessionStartup;
+import dev.mainstay.sql.session.client.Login;
+import dev.mainstay.sql.session.startup.InternalSession;
+import dev.mainstay.sql.session.startup.SessionStartup;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.RetainedRanges;
 import dev.mainstay.sql.txn.TransactionManager;

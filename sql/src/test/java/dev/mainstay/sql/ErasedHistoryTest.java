@@ -2,8 +2,8 @@ package dev.mainstay.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
+import dev.mainstay.sql.session.client.Login;
 import dev.mainstay.sql.txn.MemoryReplica;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

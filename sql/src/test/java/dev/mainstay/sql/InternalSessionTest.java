@@ -2,8 +2,8 @@ package dev.mainstay.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.sql.session.DiscardingClient;
-import dev.mainstay.sql.session.InternalSession;
+import dev.mainstay.sql.session.client.DiscardingClient;
+import dev.mainstay.sql.session.startup.InternalSession;
 import dev.mainstay.sql.txn.MemoryReplica;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -1,6 +1,7 @@
 package dev.mainstay.sql;
 
 import dev.mainstay.sql.catalog.CatalogStore;
+import dev.mainstay.sql.engine.SqlEngine;
 import dev.mainstay.sql.execute.parallel.RangeServer;
 import dev.mainstay.sql.script.Server;
 import dev.mainstay.sql.service.Cluster;
@@ -8,9 +9,9 @@ import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.service.Publishers;
 import dev.mainstay.sql.service.ScanHelpers;
 import dev.mainstay.sql.session.Engine;
-import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.sql.session.client.Login;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.TransactionManager;
 import java.util.function.UnaryOperator;

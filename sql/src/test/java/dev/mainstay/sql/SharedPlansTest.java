@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.sql.analyze.VariableResolver;
+import dev.mainstay.sql.engine.prepare.PlannedStatement;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.session.Engine;
 import dev.mainstay.sql.session.Session;

@@ -1,8 +1,8 @@
 package dev.mainstay.sql;
 
-import dev.mainstay.sql.session.BoundArguments;
-import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
+import dev.mainstay.sql.session.client.Login;
+import dev.mainstay.sql.session.statement.BoundArguments;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.type.Formats;

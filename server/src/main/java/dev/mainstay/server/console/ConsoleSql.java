@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.mainstay.server.security.Audit;
 import dev.mainstay.sql.memory.SqlThreads;
-import dev.mainstay.sql.session.AuditedChange;
-import dev.mainstay.sql.session.DiscardingClient;
-import dev.mainstay.sql.session.InternalSession;
-import dev.mainstay.sql.session.Login;
-import dev.mainstay.sql.session.ResultColumn;
 import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.sql.session.client.AuditedChange;
+import dev.mainstay.sql.session.client.DiscardingClient;
+import dev.mainstay.sql.session.client.Login;
+import dev.mainstay.sql.session.startup.InternalSession;
+import dev.mainstay.sql.session.statement.ResultColumn;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

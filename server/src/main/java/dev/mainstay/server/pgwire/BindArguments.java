@@ -3,7 +3,7 @@ package dev.mainstay.server.pgwire;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.session.BoundArguments;
+import dev.mainstay.sql.session.statement.BoundArguments;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.ValueLimit;

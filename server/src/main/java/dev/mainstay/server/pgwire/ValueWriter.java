@@ -2,7 +2,7 @@ package dev.mainstay.server.pgwire;
 
 import dev.mainstay.sql.copy.ByteSlices;
 import dev.mainstay.sql.error.SqlErrors;
-import dev.mainstay.sql.session.ResultColumn;
+import dev.mainstay.sql.session.statement.ResultColumn;
 import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.PgType;

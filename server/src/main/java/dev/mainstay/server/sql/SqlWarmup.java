@@ -2,9 +2,9 @@ package dev.mainstay.server.sql;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.memory.Containment;
-import dev.mainstay.sql.session.DiscardingClient;
-import dev.mainstay.sql.session.InternalSession;
 import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.sql.session.client.DiscardingClient;
+import dev.mainstay.sql.session.startup.InternalSession;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;

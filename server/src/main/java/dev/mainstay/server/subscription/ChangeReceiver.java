@@ -3,7 +3,7 @@ package dev.mainstay.server.subscription;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.memory.SqlThreads;
-import dev.mainstay.sql.session.SubscriptionStatus;
+import dev.mainstay.sql.session.statistics.SubscriptionStatus;
 import dev.mainstay.sql.session.subscription.SubscriptionSession;
 import java.nio.ByteBuffer;
 import java.sql.SQLException;

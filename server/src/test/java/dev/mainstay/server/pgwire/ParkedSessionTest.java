@@ -3,9 +3,9 @@ package dev.mainstay.server.pgwire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.mainstay.sql.session.DiscardingClient;
-import dev.mainstay.sql.session.InternalSession;
 import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.sql.session.client.DiscardingClient;
+import dev.mainstay.sql.session.startup.InternalSession;
 import dev.mainstay.support.Await;
 import java.io.IOException;
 import java.time.Duration;

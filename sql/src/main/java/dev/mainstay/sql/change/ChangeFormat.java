@@ -5,7 +5,7 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.row.LargeValue;
-import dev.mainstay.sql.table.TableLayout;
+import dev.mainstay.sql.table.layout.TableLayout;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;

@@ -2,7 +2,7 @@ package dev.mainstay.sql.change;
 
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.table.TableLayout;
+import dev.mainstay.sql.table.layout.TableLayout;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.statemachine.mvcc.ChangeRows;
 import dev.mainstay.statemachine.mvcc.ChangeRows.ChangeSet;

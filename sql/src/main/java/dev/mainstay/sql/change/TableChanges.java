@@ -3,7 +3,7 @@ package dev.mainstay.sql.change;
 import dev.mainstay.sql.catalog.CatalogHistory;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.service.ChangeHistory;
-import dev.mainstay.sql.table.TableLayouts;
+import dev.mainstay.sql.table.layout.TableLayouts;
 import dev.mainstay.sql.txn.TransactionManager;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;

@@ -4,7 +4,7 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.memory.CacheBudget;
-import dev.mainstay.sql.table.TableLayouts;
+import dev.mainstay.sql.table.layout.TableLayouts;
 import dev.mainstay.sql.type.PgType;
 import java.util.HashMap;
 import java.util.Map;

@@ -3,7 +3,7 @@ package dev.mainstay.sql.change;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.row.LargeValue;
-import dev.mainstay.sql.table.TableLayout;
+import dev.mainstay.sql.table.layout.TableLayout;
 import dev.mainstay.sql.txn.DeadRanges;
 import dev.mainstay.sql.txn.lock.DatabaseKeys;
 import dev.mainstay.statemachine.Feature;

@@ -3,7 +3,7 @@ package dev.mainstay.sql.ddl;
 import dev.mainstay.sql.analyze.PastTables;
 import dev.mainstay.sql.catalog.SessionCatalog;
 import dev.mainstay.sql.function.Env;
-import dev.mainstay.sql.table.TableRewrite;
+import dev.mainstay.sql.table.rewrite.TableRewrite;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.TransactionManager;
 

@@ -26,7 +26,7 @@ import dev.mainstay.sql.service.Backend;
 import dev.mainstay.sql.service.Cluster;
 import dev.mainstay.sql.service.Progress;
 import dev.mainstay.sql.service.UserIdentity;
-import dev.mainstay.sql.table.TableRewrite;
+import dev.mainstay.sql.table.rewrite.TableRewrite;
 import dev.mainstay.statemachine.Feature;
 import java.util.ArrayList;
 import java.util.HashMap;

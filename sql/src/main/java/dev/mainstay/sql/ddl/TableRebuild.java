@@ -3,7 +3,7 @@ package dev.mainstay.sql.ddl;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.change.StorageChange;
 import dev.mainstay.sql.query.Expr;
-import dev.mainstay.sql.table.OwnRewrites;
+import dev.mainstay.sql.table.scan.OwnRewrites;
 import java.util.Map;
 
 /// Rewrites a table under new storage numbers, because the encoding or the order of its rows

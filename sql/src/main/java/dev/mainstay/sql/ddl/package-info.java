@@ -1,7 +1,7 @@
 /// What all statements that change the catalog share. The statements themselves are in the packages
 /// below this one, like PostgreSQL's `commands`; start at `dispatch`. Each reads the descriptors as
 /// its transaction sees them, checks what PostgreSQL checks, and stores new descriptors. Work on
-/// rows is left to `table.TableRewrite`.
+/// rows is left to `table.rewrite.TableRewrite`.
 ///
 /// A statement runs on its session's thread and takes PostgreSQL's lock on each table that it
 /// changes. If the table changed during the wait, the statement restarts.

@@ -7,8 +7,8 @@
 /// The executor leaves these packages for scans, row locks and writes of stored tables: it asks
 /// [TableAccess] for those nodes, which `sql.table` implements. A node that locks or writes is in
 /// turn fed by the executor, since it opens its input through [Execution#open]. An UPDATE therefore
-/// runs as `CompletedRows` (here), which pulls from `table.ModifiedRows`, which pulls from its
-/// input: joins and filters (here) over a `table.IndexScan`.
+/// runs as `CompletedRows` (here), which pulls from `table.modify.ModifiedRows`, which pulls from
+/// its input: joins and filters (here) over a `table.scan.IndexScan`.
 ///
 /// `DESIGN.md` in this folder has the invariants, and the reasons for them.
 @NullMarked

@@ -20,7 +20,7 @@ import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.setting.LogSettings;
 import dev.mainstay.sql.setting.SettingRules;
 import dev.mainstay.sql.table.StoredTables;
-import dev.mainstay.sql.table.TableLayout;
+import dev.mainstay.sql.table.layout.TableLayout;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.type.Formats;

@@ -9,7 +9,7 @@ import dev.mainstay.sql.ddl.StorageParameters;
 import dev.mainstay.sql.index.OperatorClass;
 import dev.mainstay.sql.kind.IndexMethod;
 import dev.mainstay.sql.session.Sessions;
-import dev.mainstay.sql.table.VectorGraphs;
+import dev.mainstay.sql.table.scan.VectorGraphs;
 import dev.mainstay.sql.txn.TransactionManager;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -9,7 +9,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.service.Sequences;
-import dev.mainstay.sql.table.TableLayout;
+import dev.mainstay.sql.table.layout.TableLayout;
 import dev.mainstay.sql.txn.DeadRanges;
 import dev.mainstay.sql.txn.PastState;
 import dev.mainstay.sql.txn.lock.TableLockMode;

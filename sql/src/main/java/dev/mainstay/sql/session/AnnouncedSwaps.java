@@ -13,14 +13,14 @@ import java.util.concurrent.atomic.AtomicLong;
 /// transactions, in this order. A transaction is listed before it reads the count. So either the
 /// load finds the transaction and swaps nothing, or the transaction finds a new count and waits for
 /// the swap lock. Other transactions request no lock.
-final class AnnouncedSwaps {
+public final class AnnouncedSwaps {
 
     private final AtomicLong count = new AtomicLong();
 
     /// For each database, the count up to which all swaps have ended.
     private final Map<Integer, Long> ended = new ConcurrentHashMap<>();
 
-    void announce() {
+    public void announce() {
         count.incrementAndGet();
     }
 

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.routine.RoutineExecutor;
+import dev.mainstay.sql.session.statement.CompiledStatement;
 import org.jspecify.annotations.Nullable;
 
 /// Starts the compiled statements of one session. `session.command` implements it.

@@ -16,8 +16,10 @@ import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.service.EngineServices;
 import dev.mainstay.sql.service.MemberRequest.AboutSessions;
 import dev.mainstay.sql.service.Phases;
-import dev.mainstay.sql.service.ServerRows;
+import dev.mainstay.sql.service.SessionServices;
 import dev.mainstay.sql.service.TableActivity;
+import dev.mainstay.sql.session.statement.ResultColumn;
+import dev.mainstay.sql.session.statement.StatementSource;
 import dev.mainstay.sql.setting.SessionSettings;
 import dev.mainstay.sql.subscription.RemoteRelation;
 import dev.mainstay.sql.subscription.TableApplier;
@@ -48,8 +50,8 @@ public interface Engine {
     /// Creates the dispatcher of a new session.
     Dispatcher dispatcher(SessionContext session);
 
-    /// Creates the monitoring views of a new session.
-    ServerRows views(SessionContext session);
+    /// Creates the services through which functions reach a new session.
+    SessionServices sessionServices(SessionContext session);
 
     /// Answers a request about this node's sessions.
     List<Map<String, @Nullable Object>> answer(Sessions sessions, AboutSessions request);

@@ -5,6 +5,7 @@ import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.function.Procedure;
 import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.kind.RoutineKind;
+import dev.mainstay.sql.session.statement.BoundArguments;
 import dev.mainstay.sql.type.IdentifierQuoting;
 import java.util.Objects;
 import java.util.stream.Collectors;

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.service.SessionClock;
 import dev.mainstay.sql.txn.lock.LockStatus;
 import dev.mainstay.sql.txn.owner.SessionLocks;
 import java.util.List;

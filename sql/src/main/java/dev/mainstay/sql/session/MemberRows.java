@@ -59,7 +59,7 @@ public final class MemberRows {
     }
 
     /// Asks all members, and returns the rows of those that answer in time.
-    static List<Map<String, @Nullable Object>> ofAllMembers(
+    public static List<Map<String, @Nullable Object>> ofAllMembers(
             Cluster cluster, MemberRequest request) {
         var rows = new ArrayList<Map<String, @Nullable Object>>();
         cluster.ask(request).values().forEach(reply -> rows.addAll(decode(reply)));

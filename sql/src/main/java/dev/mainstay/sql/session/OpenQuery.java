@@ -1,6 +1,7 @@
 package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.execute.Rows;
+import dev.mainstay.sql.session.statement.CompiledStatement;
 import dev.mainstay.sql.txn.StatementSnapshot;
 import java.util.Objects;
 import java.util.function.Supplier;

@@ -80,7 +80,7 @@ public final class PortalRows {
     }
 
     /// Returns one of the current row's keys; null on the null side of a join.
-    byte @Nullable [] currentKey(int index) {
+    public byte @Nullable [] currentKey(int index) {
         return (byte[]) keys[index];
     }
 

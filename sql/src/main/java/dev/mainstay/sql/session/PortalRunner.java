@@ -6,6 +6,12 @@ import dev.mainstay.sql.ast.Statement;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.session.client.AuditedChange;
+import dev.mainstay.sql.session.client.SessionClient;
+import dev.mainstay.sql.session.statement.BoundArguments;
+import dev.mainstay.sql.session.statement.CompiledStatement;
+import dev.mainstay.sql.session.statement.NamedStatements;
+import dev.mainstay.sql.session.statement.StatementSource;
 import org.jspecify.annotations.Nullable;
 
 /// Runs portals and sends their results to the client, like PostgreSQL's `pquery.c`. A statement of

@@ -4,6 +4,8 @@ import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.PreparableStmt;
 import dev.mainstay.sql.ast.Statement;
 import dev.mainstay.sql.ast.TableRef;
+import dev.mainstay.sql.session.statement.CompiledStatement;
+import dev.mainstay.sql.session.statement.StatementSource;
 import dev.mainstay.sql.txn.ReadProof;
 import java.util.List;
 import java.util.function.Function;

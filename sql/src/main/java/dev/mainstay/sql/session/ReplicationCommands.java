@@ -8,6 +8,7 @@ import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.ReplicationSlots;
+import dev.mainstay.sql.session.statement.ResultColumn;
 import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.store.Recency;
@@ -35,7 +36,7 @@ public final class ReplicationCommands {
     /// `pg_stat_replication`.
     private volatile @Nullable WalSender sender;
 
-    ReplicationCommands(SessionContext context) {
+    public ReplicationCommands(SessionContext context) {
         this.context = context;
     }
 

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.execute.Rows;
+import dev.mainstay.sql.session.statement.ResultColumn;
 import java.util.Iterator;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param columns null if the client receives no rows; the rows are then only counted
 /// @param tag such as `SELECT`; the row count is appended if `isCounted`
-/// @param formats the result formats of a cursor; see [SessionClient#columns]
+/// @param formats the result formats of a cursor; see `SessionClient.columns`
 public record RunningStatement(
         @Nullable List<ResultColumn> columns,
         Rows rows,

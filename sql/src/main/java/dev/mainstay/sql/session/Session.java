@@ -4,6 +4,10 @@ import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.memory.NodeHeap;
+import dev.mainstay.sql.service.SessionClock;
+import dev.mainstay.sql.session.statement.BoundArguments;
+import dev.mainstay.sql.session.statement.CompiledStatement;
+import dev.mainstay.sql.session.statement.StatementDescription;
 import dev.mainstay.sql.setting.LogLevel;
 import dev.mainstay.sql.setting.SessionSettings;
 import java.util.List;
@@ -148,7 +152,7 @@ public final class Session implements AutoCloseable {
 
     /// Handles Bind.
     ///
-    /// @param formats the formats of the result columns; see [SessionClient#columns]
+    /// @param formats the formats of the result columns; see `SessionClient.columns`
     public void bind(String portal, String statement, BoundArguments arguments, short[] formats) {
         bind(portal, statement, arguments, formats, false);
     }
@@ -358,7 +362,7 @@ public final class Session implements AutoCloseable {
         try (AutoCloseable _ = () -> context.node.forget(context.processId);
                 AutoCloseable _ = context.log::disconnected;
                 AutoCloseable _ = context.interrupts::close;
-                AutoCloseable _ = () -> context.counters.closed(activity);
+                AutoCloseable _ = () -> context.counters.closed(activity::addTo);
                 AutoCloseable _ = context.listening::close;
                 AutoCloseable _ = context.sessionLocks::close;
                 AutoCloseable _ = this::closeReplication;

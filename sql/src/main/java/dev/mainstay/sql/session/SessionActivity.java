@@ -2,6 +2,8 @@ package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.error.WaitEvent;
 import dev.mainstay.sql.service.Backends.Activity;
+import dev.mainstay.sql.service.SessionClock;
+import dev.mainstay.sql.session.statistics.DatabaseCounters;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -80,17 +82,10 @@ public final class SessionActivity {
     }
 
     /// Adds this session's times to a sum.
-    void addTo(Times times) {
+    void addTo(DatabaseCounters.Times times) {
         times.session += SessionClock.micros() - startMicros;
         times.active += activeMicros.get();
         times.idleInTransaction += idleInTransactionMicros.get();
-    }
-
-    /// Sums over sessions, in microseconds.
-    public static final class Times {
-        public long session;
-        public long active;
-        public long idleInTransaction;
     }
 
     public Activity now() {

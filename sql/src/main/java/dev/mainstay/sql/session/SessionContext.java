@@ -9,12 +9,17 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.error.WaitEvent;
 import dev.mainstay.sql.routine.CallStack;
 import dev.mainstay.sql.service.EngineServices;
-import dev.mainstay.sql.service.ExtensionScript;
 import dev.mainstay.sql.service.Progress;
+import dev.mainstay.sql.service.SessionClock;
 import dev.mainstay.sql.service.SessionServices;
 import dev.mainstay.sql.session.Engine.StatementContext;
 import dev.mainstay.sql.session.admission.Admission;
+import dev.mainstay.sql.session.client.Login;
+import dev.mainstay.sql.session.client.SessionClient;
 import dev.mainstay.sql.session.notify.NotificationQueue;
+import dev.mainstay.sql.session.statement.NamedStatements;
+import dev.mainstay.sql.session.statistics.DatabaseCounters;
+import dev.mainstay.sql.session.statistics.NodeStatistics;
 import dev.mainstay.sql.setting.SessionSettings;
 import dev.mainstay.sql.txn.ReadProof;
 import dev.mainstay.sql.txn.Transaction;
@@ -37,13 +42,13 @@ public final class SessionContext {
 
     public final Sessions node;
     public final int processId;
-    final Login login;
+    public final Login login;
     public final int databaseOid;
     final NodeStatistics statistics;
     final DatabaseCounters counters;
 
     /// The oid of the role that logged in, which stays valid if the role is renamed.
-    final int loginRole;
+    public final int loginRole;
 
     public final SessionClient client;
     public final SessionSettings settings;
@@ -52,7 +57,7 @@ public final class SessionContext {
     public final TransactionModes modes = new TransactionModes(this);
     final SessionCommits commits;
     public final Cancellation cancellation;
-    final Admission admission;
+    public final Admission admission;
     public final NamedStatements statements = new NamedStatements();
     public final Portals portals = new Portals();
 
@@ -70,7 +75,7 @@ public final class SessionContext {
     public final SessionBackend backend = new SessionBackend(this);
     public final HeldAdvisoryLocks locks;
     public final SessionLocks sessionLocks;
-    final SessionSlots slots = new SessionSlots(this);
+    public final SessionSlots slots = new SessionSlots(this);
     public final ListenState listening;
     public final NotificationQueue inbox;
     public final InterruptScope interrupts;
@@ -158,26 +163,7 @@ public final class SessionContext {
 
         this.listening = new ListenState(this);
         this.inbox = new NotificationQueue(client::notifyLater, client::terminate);
-        this.sessionServices =
-                new SessionServices(
-                        backend,
-                        identity,
-                        node,
-                        locks,
-                        listening,
-                        node.engine().views(this),
-                        this::transaction,
-                        (function, detail) -> client.audit(new AuditedChange(function, detail)),
-                        new SessionSignals(this),
-                        slots,
-                        new SubscriptionSignals(this),
-                        new AlterNode(this),
-                        new SessionLargeObjects(this),
-                        new SessionCursorPositions(this),
-                        new SessionStatisticsEditor(this),
-                        attempt,
-                        new ExtensionScript(),
-                        progress);
+        this.sessionServices = node.engine().sessionServices(this);
         this.engineServices = node.engine().services(env, databaseOid);
         this.interrupts = new InterruptScope(this);
         this.compiler = new StatementCompiler(this);

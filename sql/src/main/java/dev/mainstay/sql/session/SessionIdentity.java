@@ -212,7 +212,7 @@ public final class SessionIdentity implements UserIdentity {
     }
 
     /// Throws unless the session user may assume this role.
-    void checkRole(CatalogView catalog, String name) {
+    public void checkRole(CatalogView catalog, String name) {
         if (name.equals(NONE)) {
             return;
         }

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.service.SessionClock;
 import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.SnapshotTooOld;
 import dev.mainstay.sql.txn.Transaction;

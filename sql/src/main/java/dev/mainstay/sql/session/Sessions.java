@@ -11,9 +11,16 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.log.ServerLog;
 import dev.mainstay.sql.service.Backends;
 import dev.mainstay.sql.service.MemberRequest.AboutSessions;
+import dev.mainstay.sql.service.SessionClock;
 import dev.mainstay.sql.session.admission.AdmissionControl;
+import dev.mainstay.sql.session.client.Login;
+import dev.mainstay.sql.session.client.SessionClient;
 import dev.mainstay.sql.session.load.LoadHistory;
 import dev.mainstay.sql.session.notify.NotificationBroadcast;
+import dev.mainstay.sql.session.statistics.DatabaseCounters;
+import dev.mainstay.sql.session.statistics.NodeStatistics;
+import dev.mainstay.sql.session.statistics.StatementTimes;
+import dev.mainstay.sql.session.statistics.SubscriptionStatus;
 import dev.mainstay.sql.setting.SettingRules;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.txn.store.Recency;
@@ -81,7 +88,7 @@ public final class Sessions implements Backends, AutoCloseable {
     private volatile boolean isStopping;
 
     final SnapshotEviction eviction = new SnapshotEviction();
-    final AnnouncedSwaps swaps = new AnnouncedSwaps();
+    public final AnnouncedSwaps swaps = new AnnouncedSwaps();
 
     /// @param node the node's number in the cluster, 0 to 2047
     /// @param limit the default of `max_connections`
@@ -176,7 +183,7 @@ public final class Sessions implements Backends, AutoCloseable {
     }
 
     /// Counts the open sessions that pass a test, without those of the console and the node itself.
-    long countClients(Predicate<Session> test) {
+    public long countClients(Predicate<Session> test) {
         return open.values().stream()
                 .filter(test.and(one -> slots.isTakenBy(one.processId())))
                 .count();
@@ -193,7 +200,7 @@ public final class Sessions implements Backends, AutoCloseable {
         open.remove(processId);
     }
 
-    @Nullable Session find(int processId) {
+    public @Nullable Session find(int processId) {
         return open.get(processId);
     }
 
@@ -386,7 +393,7 @@ public final class Sessions implements Backends, AutoCloseable {
     }
 
     /// Returns the total times of a database's sessions, open and closed.
-    public SessionActivity.Times times(int databaseOid) {
+    public DatabaseCounters.Times times(int databaseOid) {
         var times = counters(databaseOid).pastTimes();
         connectedTo(databaseOid).forEach(session -> session.activity.addTo(times));
         return times;
@@ -439,7 +446,7 @@ public final class Sessions implements Backends, AutoCloseable {
 
     /// Throws 57P01 after [#terminateAll]. A background job that began another statement would wait
     /// for a leader, and keep the store open with its snapshot.
-    void requireRunning() {
+    public void requireRunning() {
         if (isStopping) {
             throw new SqlException(
                     SqlState.ADMIN_SHUTDOWN, "terminating connection due to administrator command");

@@ -9,6 +9,8 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.log.LogEntry;
 import dev.mainstay.sql.log.LogRecord;
 import dev.mainstay.sql.log.Secrets;
+import dev.mainstay.sql.service.SessionClock;
+import dev.mainstay.sql.session.statement.StatementSource;
 import dev.mainstay.sql.setting.LogSettings;
 import dev.mainstay.sql.setting.LogSettings.Statements;
 import java.util.List;

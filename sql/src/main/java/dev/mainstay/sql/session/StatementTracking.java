@@ -6,7 +6,10 @@ import dev.mainstay.sql.ast.SessionStmt;
 import dev.mainstay.sql.ast.Statement;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.log.Secrets;
+import dev.mainstay.sql.service.SessionClock;
 import dev.mainstay.sql.session.load.StatementProfile;
+import dev.mainstay.sql.session.statement.StatementSource;
+import dev.mainstay.sql.session.statistics.StatementTimes;
 import org.jspecify.annotations.Nullable;
 
 /// Gives a session's statements their query ids, as `compute_query_id` asks, and adds them to

@@ -13,6 +13,8 @@ import dev.mainstay.sql.ast.TableStmt;
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.kind.Persistence;
+import dev.mainstay.sql.service.SessionClock;
+import dev.mainstay.sql.session.statement.StatementSource;
 import java.util.List;
 
 /// Operations on a session's temporary schema: ON COMMIT actions, cleanup, and the test of what a

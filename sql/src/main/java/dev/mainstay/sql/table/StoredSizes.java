@@ -6,6 +6,8 @@ import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.service.TableActivity.Event;
 import dev.mainstay.sql.service.TableSizes;
+import dev.mainstay.sql.table.layout.IndexKeys;
+import dev.mainstay.sql.table.layout.TableLayout;
 import dev.mainstay.sql.txn.RelationCounts.Kind;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.statemachine.Feature;

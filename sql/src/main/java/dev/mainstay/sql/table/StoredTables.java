@@ -24,6 +24,29 @@ import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.row.EtcdRows;
 import dev.mainstay.sql.service.IndexChecks;
 import dev.mainstay.sql.service.TableActivity;
+import dev.mainstay.sql.table.layout.IndexKeys;
+import dev.mainstay.sql.table.layout.TableLayout;
+import dev.mainstay.sql.table.layout.TableLayouts;
+import dev.mainstay.sql.table.lock.LockedRows;
+import dev.mainstay.sql.table.modify.MergedRows;
+import dev.mainstay.sql.table.modify.ModifiedRows;
+import dev.mainstay.sql.table.modify.ViewRows;
+import dev.mainstay.sql.table.scan.FixedSnapshotScans;
+import dev.mainstay.sql.table.scan.IndexCheck;
+import dev.mainstay.sql.table.scan.IndexScan;
+import dev.mainstay.sql.table.scan.KeyRangeSplitter;
+import dev.mainstay.sql.table.scan.NearestScan;
+import dev.mainstay.sql.table.scan.ScanSource;
+import dev.mainstay.sql.table.scan.TableScan;
+import dev.mainstay.sql.table.scan.TidScan;
+import dev.mainstay.sql.table.scan.TokenScan;
+import dev.mainstay.sql.table.scan.VectorGraphs;
+import dev.mainstay.sql.table.statistics.ModifiedRowCounts;
+import dev.mainstay.sql.table.write.ForeignKeyChecks;
+import dev.mainstay.sql.table.write.ReplicaIdentityChecks;
+import dev.mainstay.sql.table.write.ResultTable;
+import dev.mainstay.sql.table.write.RowNumbers;
+import dev.mainstay.sql.table.write.TableWriter;
 import dev.mainstay.sql.txn.CommittedCursor;
 import dev.mainstay.sql.txn.PastState;
 import dev.mainstay.sql.txn.RelationCounts;
@@ -267,29 +290,29 @@ public final class StoredTables implements TableAccess {
     }
 
     /// Returns a writer for rows that DDL produces, as in a table rewrite.
-    RowLoader loader(Relation table, Plan.RowRules rules, Execution execution) {
+    public RowLoader loader(Relation table, Plan.RowRules rules, Execution execution) {
         var foreignKeys = foreignKeys(execution);
         var layout = layout(table, execution);
         return new RowLoader(
                 new TableWriter(layout, rules, execution, numbers, foreignKeys), foreignKeys);
     }
 
-    TableWriter writer(Relation table, Plan.RowRules rules, Execution execution) {
+    public TableWriter writer(Relation table, Plan.RowRules rules, Execution execution) {
         return new TableWriter(
                 layout(table, execution), rules, execution, numbers, foreignKeys(execution));
     }
 
     /// Returns the checks for rows that DDL reads or writes.
-    ForeignKeyChecks foreignKeys(Execution execution) {
+    public ForeignKeyChecks foreignKeys(Execution execution) {
         return new ForeignKeyChecks(execution, layouts, numbers, true);
     }
 
     /// Returns the checks for rows that a statement or a subscription writes.
-    ForeignKeyChecks writerChecks(Execution execution) {
+    public ForeignKeyChecks writerChecks(Execution execution) {
         return new ForeignKeyChecks(execution, layouts, numbers, false);
     }
 
-    TableLayout layout(Relation table, Execution execution) {
+    public TableLayout layout(Relation table, Execution execution) {
         return layouts.of(table, execution::type);
     }
 }

@@ -16,7 +16,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.StatementMemory;
-import dev.mainstay.sql.table.RowRewind;
+import dev.mainstay.sql.table.rewrite.RowRewind;
 import dev.mainstay.sql.txn.PointInTime;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.undo.UndoContext.Past;

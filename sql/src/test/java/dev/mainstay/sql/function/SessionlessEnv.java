@@ -1,7 +1,7 @@
 package dev.mainstay.sql.function;
 
-import dev.mainstay.sql.SqlEngine;
 import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.engine.SqlEngine;
 import dev.mainstay.sql.service.EngineServices;
 import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.service.SessionServices;

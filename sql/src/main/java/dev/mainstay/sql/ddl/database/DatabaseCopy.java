@@ -13,7 +13,7 @@ import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.largeobject.LargeObjectWriter;
-import dev.mainstay.sql.table.TableRewrite;
+import dev.mainstay.sql.table.rewrite.TableRewrite;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.statemachine.Feature;
 import java.util.HashMap;

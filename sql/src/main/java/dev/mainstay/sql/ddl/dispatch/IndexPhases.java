@@ -13,7 +13,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.Phases;
 import dev.mainstay.sql.service.Progress;
-import dev.mainstay.sql.table.IndexValidation;
+import dev.mainstay.sql.table.rewrite.IndexValidation;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.Objects;
 import java.util.function.Consumer;

@@ -4,7 +4,7 @@ import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.decode.plugin.DecodedTable;
 import dev.mainstay.sql.decode.plugin.RowChange;
 import dev.mainstay.sql.row.LargeValue;
-import dev.mainstay.sql.table.RowLogger;
+import dev.mainstay.sql.table.write.RowLogger;
 import dev.mainstay.sql.type.ValueIdentity;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;

@@ -6,7 +6,7 @@ import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.ReplicaIdentity;
 import dev.mainstay.sql.kind.ReplicaIdentityKind;
-import dev.mainstay.sql.table.TableLayout;
+import dev.mainstay.sql.table.layout.TableLayout;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.PgType;
 import java.util.List;

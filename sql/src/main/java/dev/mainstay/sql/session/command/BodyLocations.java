@@ -2,7 +2,7 @@ package dev.mainstay.sql.session.command;
 
 import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.session.StatementSource;
+import dev.mainstay.sql.session.statement.StatementSource;
 import java.util.List;
 
 /// Maps error positions in a function body to positions in the CREATE FUNCTION or DO statement.

@@ -3,12 +3,12 @@ package dev.mainstay.sql.session.command;
 import dev.mainstay.sql.ast.SessionStmt;
 import dev.mainstay.sql.ast.SessionStmt.ExplainStmt;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.session.CommandTag;
-import dev.mainstay.sql.session.CompiledStatement;
 import dev.mainstay.sql.session.RunningStatement;
 import dev.mainstay.sql.session.SessionContext;
 import dev.mainstay.sql.session.StatementCompiler;
-import dev.mainstay.sql.session.UtilityColumns;
+import dev.mainstay.sql.session.statement.CommandTag;
+import dev.mainstay.sql.session.statement.CompiledStatement;
+import dev.mainstay.sql.session.statement.UtilityColumns;
 import java.util.ArrayList;
 import org.jspecify.annotations.Nullable;
 

@@ -5,10 +5,10 @@ import dev.mainstay.sql.ast.SessionStmt.TransactionStmt;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.session.CommandTag;
 import dev.mainstay.sql.session.RunningStatement;
 import dev.mainstay.sql.session.SessionContext;
 import dev.mainstay.sql.session.TransactionBlock;
+import dev.mainstay.sql.session.statement.CommandTag;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -10,7 +10,7 @@ import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.error.WaitEvent;
 import dev.mainstay.sql.session.RunningStatement;
 import dev.mainstay.sql.session.SessionContext;
-import dev.mainstay.sql.session.UtilityColumns;
+import dev.mainstay.sql.session.statement.UtilityColumns;
 import dev.mainstay.sql.setting.SettingRules;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Oids;

@@ -5,7 +5,7 @@ import dev.mainstay.sql.service.Cluster;
 import dev.mainstay.sql.service.MemberRequest.StatementDetails;
 import dev.mainstay.sql.session.MemberRows;
 import dev.mainstay.sql.session.SessionContext;
-import dev.mainstay.sql.session.StatementTimes;
+import dev.mainstay.sql.session.statistics.StatementTimes;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;

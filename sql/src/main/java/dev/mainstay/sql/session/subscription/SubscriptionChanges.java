@@ -10,7 +10,7 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.kind.Persistence;
 import dev.mainstay.sql.session.SessionContext;
-import dev.mainstay.sql.session.StatementSource;
+import dev.mainstay.sql.session.statement.StatementSource;
 import dev.mainstay.sql.subscription.RemoteRelation;
 import dev.mainstay.sql.subscription.SubscriptionStore;
 import dev.mainstay.sql.subscription.TableApplier;

@@ -2,7 +2,7 @@ package dev.mainstay.sql.session.subscription;
 
 import dev.mainstay.sql.copy.CopySource;
 import dev.mainstay.sql.error.Notice;
-import dev.mainstay.sql.session.DiscardingClient;
+import dev.mainstay.sql.session.client.DiscardingClient;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
