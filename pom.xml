@@ -44,8 +44,8 @@
       <dependency><groupId>dev.mainstay</groupId><artifactId>consensus</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>dev.mainstay</groupId><artifactId>statemachine</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.mainstay</groupId><artifactId>statemachine</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
-      <dependency><groupId>dev.mainstay</groupId><artifactId>sql</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.mainstay</groupId><artifactId>sql</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      <dependency><groupId>dev.mainstay</groupId><artifactId>sql-engine</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.mainstay</groupId><artifactId>sql-engine</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>dev.mainstay</groupId><artifactId>client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-common</artifactId><version>${ratis.version}</version></dependency>
@@ -188,6 +188,7 @@
               <ignoredUsedUndeclaredDependencies>
                 <!-- Parts of what is declared as one. -->
                 <part>org.junit.jupiter:junit-jupiter-*</part>
+                <part>dev.mainstay:sql-*</part>
                 <part>net.jqwik:jqwik-api</part>
               </ignoredUsedUndeclaredDependencies>
               <ignoredUnusedDeclaredDependencies>

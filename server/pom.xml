@@ -10,7 +10,7 @@
     <dependency><groupId>dev.mainstay</groupId><artifactId>consensus</artifactId></dependency>
     <dependency><groupId>dev.mainstay</groupId><artifactId>statemachine</artifactId></dependency>
     <dependency><groupId>dev.mainstay</groupId><artifactId>statemachine</artifactId><type>test-jar</type></dependency>
-    <dependency><groupId>dev.mainstay</groupId><artifactId>sql</artifactId></dependency>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>sql-engine</artifactId></dependency>
     <dependency><groupId>dev.mainstay</groupId><artifactId>client</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-api</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId></dependency>
@@ -57,7 +57,7 @@
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-core</artifactId></dependency>
     <dependency><groupId>dev.mainstay</groupId><artifactId>consensus</artifactId><type>test-jar</type></dependency>
-    <dependency><groupId>dev.mainstay</groupId><artifactId>sql</artifactId><type>test-jar</type></dependency>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>sql-engine</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId></dependency>
     <!-- The compiler reads the annotations in the driver's classes. -->

@@ -3,17 +3,20 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>dev.mainstay</groupId><artifactId>parent</artifactId><version>0.5.0</version></parent>
   <artifactId>sql</artifactId>
-  <properties><test.forks>2</test.forks></properties>
+  <packaging>pom</packaging>
+  <modules>
+    <module>types</module>
+    <module>parser</module>
+    <module>transactions</module>
+    <module>catalog</module>
+    <module>planner</module>
+    <module>executor</module>
+    <module>engine</module>
+  </modules>
   <dependencies>
     <dependency><groupId>dev.mainstay</groupId><artifactId>support</artifactId></dependency>
     <dependency><groupId>dev.mainstay</groupId><artifactId>support</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>dev.mainstay</groupId><artifactId>statemachine</artifactId></dependency>
-    <dependency><groupId>dev.mainstay</groupId><artifactId>statemachine</artifactId><type>test-jar</type></dependency>
-    <dependency><groupId>com.ibm.icu</groupId><artifactId>icu4j</artifactId></dependency>
-    <dependency><groupId>com.ongres.stringprep</groupId><artifactId>stringprep</artifactId></dependency>
-    <dependency><groupId>commons-codec</groupId><artifactId>commons-codec</artifactId></dependency>
-    <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-common</artifactId></dependency>
-    <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-core</artifactId></dependency>
     <dependency><groupId>io.soabase.record-builder</groupId><artifactId>record-builder-core</artifactId></dependency>
   </dependencies>
   <build>
@@ -27,10 +30,6 @@
             <path><groupId>io.soabase.record-builder</groupId><artifactId>record-builder-processor</artifactId><version>${record-builder.version}</version></path>
           </annotationProcessorPaths>
         </configuration>
-      </plugin>
-      <plugin>
-        <artifactId>maven-jar-plugin</artifactId>
-        <executions><execution><goals><goal>test-jar</goal></goals></execution></executions>
       </plugin>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
@@ -51,29 +50,4 @@
       </plugin>
     </plugins>
   </build>
-  <profiles>
-    <profile>
-      <!-- Runs these tests a second time with tiny thresholds, unless -Dtest chooses the tests. -->
-      <id>tiny</id>
-      <activation><property><name>!test</name></property></activation>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>tiny</id>
-                <goals><goal>test</goal></goals>
-                <configuration>
-                  <test>ScriptsTest,IsolationTest,ThresholdPathsTest,EmptyTableLoadTest,RewindTableTest</test>
-                  <reportNameSuffix>tiny</reportNameSuffix>
-                  <systemPropertyVariables><mainstay.thresholds>tiny</mainstay.thresholds></systemPropertyVariables>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

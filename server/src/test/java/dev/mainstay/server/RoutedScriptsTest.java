@@ -33,7 +33,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("routed")
 class RoutedScriptsTest {
 
-    private static final Path RESOURCES = Path.of("../sql/src/test/resources/dev/mainstay/sql");
+    private static final Path RESOURCES =
+            Path.of("../sql/engine/src/test/resources/dev/mainstay/sql");
 
     @TempDir static Path folder;
     private static List<Node> nodes;

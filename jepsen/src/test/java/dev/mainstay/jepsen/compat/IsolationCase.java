@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 record IsolationCase(String title, List<String> lines) {
 
     private static final Path FILE =
-            Path.of("../sql/src/test/resources/dev/mainstay/sql/isolation/levels.txt");
+            Path.of("../sql/engine/src/test/resources/dev/mainstay/sql/isolation/levels.txt");
 
     private static final String SETUP =
             """

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RecordedAnswersTest {
 
     private static final Path SCRIPTS =
-            Path.of("../sql/src/test/resources/dev/mainstay/sql/scripts/postgres18");
+            Path.of("../sql/engine/src/test/resources/dev/mainstay/sql/scripts/postgres18");
 
     @Test
     void recordingAgain_changesNoScript(@TempDir Path scratch) throws IOException {

@@ -65,7 +65,7 @@ class BuildTest {
     void buildInfo_tellsUncommittedChangesApart_andNeedsNoRepository(@TempDir Path folder)
             throws Exception {
         createCheckout(folder);
-        var source = folder.resolve("sql/src/main/Plan.java");
+        var source = folder.resolve("sql/engine/src/main/Plan.java");
         var withoutGit = info(folder);
         run(folder, "git init -q && git add -A && " + GIT + " commit -qm first");
         var commit = run(folder, "git rev-parse HEAD").substring(0, 8);

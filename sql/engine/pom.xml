@@ -1,0 +1,44 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent><groupId>dev.mainstay</groupId><artifactId>sql</artifactId><version>0.5.0</version></parent>
+  <artifactId>sql-engine</artifactId>
+  <properties><test.forks>2</test.forks></properties>
+  <dependencies>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>sql-executor</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>statemachine</artifactId><type>test-jar</type></dependency>
+  </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions><execution><goals><goal>test-jar</goal></goals></execution></executions>
+      </plugin>
+    </plugins>
+  </build>
+  <profiles>
+    <profile>
+      <!-- Runs these tests a second time with tiny thresholds, unless -Dtest chooses the tests. -->
+      <id>tiny</id>
+      <activation><property><name>!test</name></property></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>tiny</id>
+                <goals><goal>test</goal></goals>
+                <configuration>
+                  <test>ScriptsTest,IsolationTest,ThresholdPathsTest,EmptyTableLoadTest,RewindTableTest</test>
+                  <reportNameSuffix>tiny</reportNameSuffix>
+                  <systemPropertyVariables><mainstay.thresholds>tiny</mainstay.thresholds></systemPropertyVariables>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
+</project>
