@@ -36,6 +36,7 @@ class CheckoutCommandTest {
                         "consensus",
                         "statemachine",
                         "sql",
+                        "sql/engine",
                         "client",
                         "server")) {
             touch(module + "/pom.xml", SOURCES);

@@ -88,7 +88,8 @@ class BuildTest {
     private static void createCheckout(Path folder) throws Exception {
         run(
                 folder,
-                "mkdir bin; for m in consensus/support consensus statemachine sql client server;"
+                "mkdir bin; for m in consensus/support consensus statemachine sql sql/engine"
+                        + " client server;"
                         + " do mkdir -p $m/src/main; touch $m/pom.xml $m/src/main/Plan.java; done");
         for (var file : List.of("pom.xml", ".gitattributes", "bin/build-info")) {
             Files.copy(

@@ -144,7 +144,7 @@ class ListedFunctionsTest {
 
     /// Returns the names in the manual's table as regular expressions.
     private static List<String> namedAsMissing() throws IOException {
-        return Files.readAllLines(Path.of("../docs/reference/sql.md")).stream()
+        return Files.readAllLines(Path.of("../../docs/reference/sql.md")).stream()
                 .dropWhile(line -> !line.equals("### Missing functions"))
                 .dropWhile(line -> !line.startsWith("|"))
                 .takeWhile(line -> line.startsWith("|"))

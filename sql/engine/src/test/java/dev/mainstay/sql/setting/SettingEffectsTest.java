@@ -14,11 +14,11 @@ class SettingEffectsTest {
 
     @Test
     void everyParameterThatASessionCanSet_isReadByTheCode_orListedInTheManual() throws IOException {
-        var code = sources("src/main/java") + sources("../server/src/main/java");
+        var code = sources("..") + sources("../../server/src/main/java");
         var listed = new ArrayList<Pattern>();
         var names =
                 Pattern.compile("`([a-z_.*]+)`")
-                        .matcher(Files.readString(Path.of("../docs/reference/settings.md")));
+                        .matcher(Files.readString(Path.of("../../docs/reference/settings.md")));
         while (names.find()) {
             listed.add(Pattern.compile(names.group(1).replace("*", ".*")));
         }
@@ -45,7 +45,8 @@ class SettingEffectsTest {
         var text = new StringBuilder();
         try (var files = Files.walk(Path.of(folder))) {
             for (var file : files.filter(Files::isRegularFile).toList()) {
-                if (!file.endsWith("SettingEffects.java")) {
+                if (file.toString().contains("src/main/java")
+                        && !file.endsWith("SettingEffects.java")) {
                     text.append(Files.readString(file));
                 }
             }
