@@ -156,6 +156,7 @@ public final class Node implements AutoCloseable {
                     "the data directory %s belongs to member %s, not to a node called '%s'"
                             .formatted(config.directory(), identity.member(), config.name()));
         }
+        new UpgradeCheck(config, identity).beforeStart();
         LOG.info(
                 "starts with a heap of {} MiB, a block cache of {} MiB and write buffers of {} MiB",
                 Runtime.getRuntime().maxMemory() >> 20,

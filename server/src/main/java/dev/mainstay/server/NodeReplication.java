@@ -129,7 +129,9 @@ final class NodeReplication {
                                 settings, identity, machine, gateway.listener(), links, clocks)
                         : openPulledLog(settings, following);
         conditions = monitorConditions(grpc);
-        gateway.start(new GroupGateway.Dependencies(log, machine, feed, links, log::isDiskFull));
+        gateway.start(
+                new GroupGateway.Dependencies(log, machine, feed, links, log::isDiskFull),
+                new FormatGate(gateway)::delays);
         incomplete = new IncompleteState(log, machine::store);
         finishReplay();
         source = new LocalSource(gateway, log, identity, config.raft().electionTimeout());
@@ -198,30 +200,12 @@ final class NodeReplication {
     }
 
     private Optional<ClusterClock.Reading> readClock(Member member, Duration timeout) {
-        var reading =
-                ClockRpc.ask(
-                        links.channel(member),
-                        identity.group(),
-                        timeout,
-                        () -> probeClock(member, timeout));
+        var reading = ClockRpc.ask(links.channel(member), identity.group(), timeout);
         if (reading.isEmpty() && !gateway.clock().isKnown()) {
             // The first entry waits for this answer, maybe before the jobs run.
             links.reconnect();
         }
         return reading;
-    }
-
-    /// Reads the clock of a Raft member of release 0.3, which shows it only to a probe.
-    private Optional<ClusterClock.Reading> probeClock(Member member, Duration timeout) {
-        try {
-            var probe =
-                    Probe.ask(links.channel(member), Probe.Request.of(identity.group()), timeout);
-            return probe.following() == null
-                    ? Optional.of(ClusterClock.Reading.ofWall(probe.primary().micros()))
-                    : Optional.empty();
-        } catch (IOException _) {
-            return Optional.empty();
-        }
     }
 
     /// Asks a member to describe itself. Returns nothing if it does not answer.
@@ -280,6 +264,9 @@ final class NodeReplication {
         jobs.everywhere("compare clocks", clocks::run).every(clocks::pause);
         jobs.everywhere("delete old checkpoints", this::deleteOldCheckpoints).every(rarely);
         jobs.everywhere("publish addresses", this::publishAddresses).every(rarely);
+        var upgrade = new UpgradeCheck(config, identity);
+        jobs.everywhere("check versions", () -> upgrade.whileRunning(machine.store()))
+                .every(rarely);
         jobs.everywhere("check own address", new ChangedAddress(this)::check)
                 .every(Duration.ofSeconds(3));
         jobs.everywhere("keep diverged data", diverged::runUpkeep).mayRunLong();

@@ -29,7 +29,7 @@ import dev.mainstay.server.config.ConfigLoader;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.group.StoreDirectory;
 import dev.mainstay.server.peer.PeerGrpc;
-import dev.mainstay.server.peer.TermRequest;
+import dev.mainstay.server.peer.ReportRequest;
 import dev.mainstay.server.restore.MajorityRecovery;
 import dev.mainstay.server.security.CertificateAuthority;
 import dev.mainstay.server.security.OwnAuthority;
@@ -172,19 +172,18 @@ class LockedNodeTest {
     @Test
     void whatNodesAskEachOther_isForMembersOnly() throws IOException {
         var question =
-                TermRequest.newBuilder()
+                ReportRequest.newBuilder()
                         .setGroup(Identity.groupOf(config.directory()).orElseThrow())
-                        .setMember(node.member().toString())
                         .build();
         for (var channel :
                 List.of(
                         connect(InsecureChannelCredentials.create()),
                         connect(ours.client("root")))) {
-            assertThatThrownBy(() -> PeerGrpc.newBlockingStub(channel).term(question))
+            assertThatThrownBy(() -> PeerGrpc.newBlockingStub(channel).report(question))
                     .hasMessageContaining("only for members");
         }
         var member = PeerGrpc.newBlockingStub(connect(ours.member("n1")));
-        assertThat(member.term(question).getTerm()).isPositive();
+        assertThat(member.report(question).getTerm()).isPositive();
     }
 
     @Test

@@ -11,6 +11,9 @@ import java.nio.ByteBuffer;
 /// @param until when that lease ends, by the follower's clock
 public record LeaseOffer(long leader, boolean needsPromise, long known, long holder, long until) {
 
+    /// Grants nothing, and asks for no promise.
+    public static final LeaseOffer NONE = new LeaseOffer(0, false, -1, 0, 0);
+
     public ByteBuffer encode() {
         return ByteBuffer.allocate(1 + 4 * Long.BYTES)
                 .putLong(leader)

@@ -53,6 +53,7 @@ final class Appender extends LogAppenderBase {
 
     private final MainstayRpc.Hooks hooks;
     private final SpareFollowers spares;
+    private final ReleaseCheck releases;
     private final ReadLeases leases;
     private final MemberId member;
     private final MemberConnection entries;
@@ -98,9 +99,11 @@ final class Appender extends LogAppenderBase {
             FollowerInfo follower,
             MainstayRpc.Hooks hooks,
             PeerEncryption encryption,
-            SpareFollowers spares) {
+            SpareFollowers spares,
+            ReleaseCheck releases) {
         super(division, leader, follower);
         this.spares = spares;
+        this.releases = releases;
         this.hooks = hooks;
         leases = hooks.leases();
         member = RatisTypes.memberId(follower.getId());
@@ -127,7 +130,6 @@ final class Appender extends LogAppenderBase {
             getFollower().updateLastRpcResponseTime();
         }
         hooks.replicating(getFollower());
-        heartbeats.start();
         while (isRunning()) {
             getLeaderState().checkHealth(getFollower());
             long pause = step();
@@ -188,6 +190,10 @@ final class Appender extends LogAppenderBase {
     /// sleep unless it is woken.
     private long step() throws InterruptedException {
         try {
+            if (!heartbeats.isStarted()) {
+                releases.require(getServer().getMemberId(), getFollowerId(), beats);
+                heartbeats.start();
+            }
             pipeline.sendNews(isCommitAwaited());
             if (channel.unansweredRequests() > 0) {
                 receiveNext();

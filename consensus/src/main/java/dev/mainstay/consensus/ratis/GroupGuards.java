@@ -27,12 +27,14 @@ final class GroupGuards implements PeerRequests {
 
     private final RaftServer server;
     private final MainstayRpc.Hooks hooks;
+    private final ReleaseCheck releases;
     private final ConcurrentMap<RaftGroupId, GroupGuard> guards = new ConcurrentHashMap<>();
 
     /// Members that were connected and no longer are.
     private final Set<RaftPeerId> absent = ConcurrentHashMap.newKeySet();
 
-    GroupGuards(RaftServer server, MainstayRpc.Hooks hooks) {
+    GroupGuards(RaftServer server, MainstayRpc.Hooks hooks, ReleaseCheck releases) {
+        this.releases = releases;
         this.server = server;
         this.hooks = hooks;
     }
@@ -58,9 +60,13 @@ final class GroupGuards implements PeerRequests {
         var guard = of(request.getServerRequest());
         var offer = LeaseFields.of(request);
         if (offer == null) {
-            return append(guard, request);
+            throw new IOException(ReleaseCheck.TOO_OLD);
         }
         var leases = hooks.leases();
+        if (request.getLeaderTerm() == ReleaseCheck.NO_TERM) {
+            var empty = AppendEntriesReplyProto.getDefaultInstance();
+            return CompletableFuture.completedFuture(LeaseFields.with(empty, leases.answer()));
+        }
         leases.received(request.getLeaderTerm(), offer);
         return append(guard, request).thenApply(reply -> LeaseFields.with(reply, leases.answer()));
     }
@@ -103,6 +109,7 @@ final class GroupGuards implements PeerRequests {
         long term = request.getCandidateTerm();
         if (promises != null && vote.getTerm() >= term) {
             var voter = MemberId.parse(request.getServerRequest().getReplyId().toStringUtf8());
+            releases.markSupported(RatisTypes.peerId(voter));
             hooks.leases().voted(term, voter, promises);
         }
     }

@@ -36,6 +36,10 @@ final class Heartbeats {
         thread = Thread.ofPlatform().name("raft-heartbeat").daemon().start(this::run);
     }
 
+    boolean isStarted() {
+        return thread != null;
+    }
+
     /// Makes the thread check whether a heartbeat is due.
     void wake() {
         LockSupport.unpark(thread);

@@ -106,7 +106,8 @@ public final class MainstayRpc implements RpcType {
                 parameters.getNonNull(HOOKS, Hooks.class),
                 parameters.getNonNull(PORT, Port.class),
                 new AtomicReference<>(),
-                new SpareFollowers());
+                new SpareFollowers(),
+                new ReleaseCheck());
     }
 
     /// @param idle the newest one
@@ -115,7 +116,8 @@ public final class MainstayRpc implements RpcType {
             Hooks hooks,
             Port port,
             AtomicReference<@Nullable IdleAppender> idle,
-            SpareFollowers spares)
+            SpareFollowers spares,
+            ReleaseCheck releases)
             implements ServerFactory {
 
         @Override
@@ -132,13 +134,14 @@ public final class MainstayRpc implements RpcType {
                 idle.set(spare);
                 return spare;
             }
-            return new Appender(division, leader, follower, hooks, port.encryption, spares);
+            return new Appender(
+                    division, leader, follower, hooks, port.encryption, spares, releases);
         }
 
         @Override
         public RaftServerRpc newRaftServerRpc(RaftServer server) {
             try {
-                return new RaftPort(server, new GroupGuards(server, hooks), type, port);
+                return new RaftPort(server, new GroupGuards(server, hooks, releases), type, port);
             } catch (IOException e) {
                 throw new UncheckedIOException(
                         "cannot listen at %s: %s".formatted(port.address, e.getMessage()), e);

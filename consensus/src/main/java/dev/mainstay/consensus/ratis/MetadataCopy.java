@@ -204,6 +204,13 @@ final class MetadataCopy {
         }
     }
 
+    /// Returns the configuration in the copy, unless the copy is missing or damaged.
+    synchronized Optional<RaftConfigurationProto> savedMembers() throws IOException {
+        return Files.exists(copy)
+                ? form.read(Files.readAllBytes(copy)).map(Content::members)
+                : Optional.empty();
+    }
+
     /// Returns the term in the original, or 0 if it is missing or damaged.
     synchronized long number() throws IOException {
         return Files.exists(original)

@@ -2,16 +2,25 @@ package dev.mainstay.consensus.ratis;
 
 import dev.mainstay.consensus.DurableFiles;
 import dev.mainstay.consensus.Identity;
+import dev.mainstay.consensus.Member;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Prepares the Raft files in the data directory of a stopped node, for a change of its role.
+/// Reads the Raft files of a stopped node, and prepares them for a change of its role.
 public final class RaftFiles {
 
     private RaftFiles() {}
+
+    /// Returns the members that the node last knew. Changes no file.
+    public static List<Member> members(Identity identity) throws IOException {
+        return MetadataCopy.configuration(identity)
+                .savedMembers()
+                .map(saved -> RatisTypes.membership(saved).members())
+                .orElse(identity.founders());
+    }
 
     /// Deletes the log, the vote and the configuration. The member that they belonged to must never
     /// run again.

@@ -70,7 +70,7 @@ final class TermConnection {
                     new DataInputStream(
                             new BufferedInputStream(streams.in(), Long.BYTES * UNANSWERED_MAX));
             new DataOutputStream(streams.out()).writeUTF(self.toString());
-            // A member of an older release hangs up instead of answering this request.
+            // No reader waits on a connection that has not answered yet.
             streams.out().write(0);
             var _ = in.readLong();
             synchronized (this) {

@@ -3,6 +3,7 @@ package dev.mainstay.consensus.ratis;
 import dev.mainstay.consensus.LeadershipOffer;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.Membership;
+import dev.mainstay.consensus.lease.LeaseOffer;
 import dev.mainstay.consensus.lease.ReadLeaseClock;
 import dev.mainstay.consensus.lease.ReadLeases;
 import java.io.IOException;
@@ -121,7 +122,7 @@ final class SlowFollower implements AutoCloseable {
     /// Returns the member's request handler, with our guards or as Ratis alone has it.
     PeerRequests asked(boolean isGuarded) {
         return isGuarded
-                ? new GroupGuards(running.server(), NO_HOOKS)
+                ? new GroupGuards(running.server(), NO_HOOKS, new ReleaseCheck())
                 : PeerRequests.toRatis(running.server());
     }
 
@@ -157,7 +158,7 @@ final class SlowFollower implements AutoCloseable {
         if (index > 0) {
             request.setPreviousLog(at(term, index - 1));
         }
-        return request.build();
+        return LeaseFields.with(request.build(), LeaseOffer.NONE);
     }
 
     /// Like [#entry], for an entry that holds a configuration.

@@ -105,7 +105,7 @@ public final class AuthoritySharing {
                 Audit.change(null, "this node's folder", "ShareAuthority " + node);
             }
         } catch (IOException | StatusRuntimeException e) {
-            // The member is down, or runs an earlier build.
+            // The member is down.
             LOG.debug("{} is offered the authority later: {}", node, e.getMessage());
         }
     }

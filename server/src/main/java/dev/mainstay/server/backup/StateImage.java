@@ -199,6 +199,13 @@ public final class StateImage {
         return open(RocksByteStore.open(directory, SMALL));
     }
 
+    /// Reads one replicated setting, and changes no file.
+    public static byte @Nullable [] setting(Path image, String name) {
+        try (var bytes = RocksByteStore.openReadOnly(image, SMALL)) {
+            return new StateReader(bytes).setting(name);
+        }
+    }
+
     public static Store openReadOnly(Path image) {
         return open(RocksByteStore.openReadOnly(image, SMALL));
     }

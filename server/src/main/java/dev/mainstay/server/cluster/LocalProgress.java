@@ -10,8 +10,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The progress that a member reports to the others. An older build responds to the request with no
-/// rows. No field can be appended: `upstream` takes the rest of the response.
+/// The progress that a member reports to the others. No field can be appended: `upstream` takes the
+/// rest of the response.
 ///
 /// @param flushed the last log index that is on disk and known to be committed
 /// @param shown the position that its queries see: behind `applied` while replay is paused

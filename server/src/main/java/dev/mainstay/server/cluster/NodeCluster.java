@@ -20,8 +20,6 @@ import dev.mainstay.sql.service.Cluster;
 import dev.mainstay.sql.service.MemberRequest;
 import dev.mainstay.sql.service.MemberRequest.LogProgress;
 import dev.mainstay.sql.txn.store.ReplayControl;
-import dev.mainstay.sql.txn.store.ReplicatedStore;
-import dev.mainstay.statemachine.Feature;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
@@ -117,7 +115,7 @@ public final class NodeCluster implements Cluster {
     @Override
     public Map<String, String> nodeSettings() {
         // An upgraded cluster relies on no clock until its operator says so.
-        boolean hasLeases = new FormatGate(gateway).wasFoundedWith(Feature.READ_LEASES);
+        boolean hasLeases = new FormatGate(gateway).wasFoundedWithLeases();
         var settings = new HashMap<>(local.settings);
         settings.put("ha.read_leases", hasLeases ? "leader" : "off");
         return settings;
@@ -260,9 +258,6 @@ public final class NodeCluster implements Cluster {
         checkAddress(address, null);
         requirePrimary();
         var _ = member(upstream);
-        if (!BlockingCalls.ask(() -> new FormatGate(gateway).awaitAllows(Feature.PULLED_ENTRIES))) {
-            throw ReplicatedStore.unavailable(Feature.PULLED_ENTRIES);
-        }
         change(members -> members.announceCascading(List.of("http://" + address), upstream));
         return joinArguments();
     }

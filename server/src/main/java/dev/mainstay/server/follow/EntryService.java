@@ -1,5 +1,6 @@
 package dev.mainstay.server.follow;
 
+import dev.mainstay.server.gateway.FormatGate;
 import dev.mainstay.server.gateway.GroupGateway;
 import dev.mainstay.server.group.AppliedIndex;
 import io.grpc.ServerServiceDefinition;
@@ -95,6 +96,10 @@ public final class EntryService {
         private void start(PullRequest first) {
             if (first.cluster() != host.gateway().clusterId()) {
                 refuse(FOREIGN);
+            } else if (first.format() == 0 && new FormatGate(host.gateway()).mayHaveOldNodes()) {
+                refuse(
+                        Status.FAILED_PRECONDITION.withDescription(
+                                "this build is too old for its upstream, install a newer one"));
             } else if (!streams.tryAcquire()) {
                 refuse(Status.RESOURCE_EXHAUSTED.withDescription("too many nodes follow this one"));
             } else {

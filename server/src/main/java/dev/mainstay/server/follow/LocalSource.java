@@ -13,7 +13,6 @@ import dev.mainstay.server.gateway.GroupGateway;
 import dev.mainstay.server.gateway.WriteFence;
 import dev.mainstay.server.group.SettingCache;
 import dev.mainstay.server.group.Timelines;
-import dev.mainstay.statemachine.Feature;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -127,7 +126,7 @@ public final class LocalSource implements EntrySource {
                     request.after() >= 0 && hasEntriesAfter(new LogIndex(request.after())),
                     pulled != null && pulled.isCopying(),
                     pulled != null && pulled.isPaused(),
-                    new FormatGate(gateway).allows(Feature.PULLED_ENTRIES),
+                    new FormatGate(gateway).isSupported(),
                     WriteFence.Value.of(view).id(),
                     pulled == null ? null : pulled.file().get(),
                     Founders.of(view),

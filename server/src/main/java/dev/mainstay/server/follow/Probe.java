@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// @param hasEntries whether the node has not purged the entries after the index of the request
 /// @param isCopying whether the node is fetching a checkpoint
 /// @param isPaused whether the node has stopped pulling, for a promotion
-/// @param isSupported whether the cluster's format allows nodes that pull their entries
+/// @param isSupported whether the cluster's format allows a new standby
 /// @param fence the id of the fence in the node's state; 0 for none
 /// @param following null on a Raft member
 /// @param founders see [Founders]

@@ -15,8 +15,15 @@ import java.util.List;
 /// @param nanos the downstream's clock, which the upstream echoes in its proofs of freshness
 /// @param site the gRPC addresses of the downstream's standby cluster, if the upstream is outside
 ///   it
+/// @param format the newest format that the downstream reads; 0 from the releases up to 0.4
 record PullRequest(
-        long cluster, Member member, long index, long lsn, long nanos, List<String> site) {
+        long cluster,
+        Member member,
+        long index,
+        long lsn,
+        long nanos,
+        List<String> site,
+        int format) {
 
     byte[] encode() {
         var out = new ByteSink(256).int64(cluster);
@@ -24,7 +31,7 @@ record PullRequest(
                 out, MembershipText.format(new Membership(List.of(member), List.of())));
         out.int64(index).int64(lsn).int64(nanos);
         FollowProtocol.putText(out, String.join("\n", site));
-        return out.toByteArray();
+        return out.int32(format).toByteArray();
     }
 
     static PullRequest read(ByteBuffer in) {
@@ -34,6 +41,7 @@ record PullRequest(
                 new LogIndex(in.getLong()).value(),
                 in.getLong(),
                 in.getLong(),
-                FollowProtocol.text(in).lines().toList());
+                FollowProtocol.text(in).lines().toList(),
+                in.hasRemaining() ? in.getInt() : 0);
     }
 }

@@ -10,6 +10,7 @@ import dev.mainstay.consensus.ThrottledWarnings;
 import dev.mainstay.server.archive.folder.ArchiveReader;
 import dev.mainstay.server.follow.UpstreamOrder.Candidate;
 import dev.mainstay.server.group.Timelines;
+import dev.mainstay.statemachine.Feature;
 import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -287,7 +288,8 @@ final class Puller {
                 position.index(),
                 position.lsn(),
                 System.nanoTime(),
-                site.stream().map(Member::grpcAddress).toList());
+                site.stream().map(Member::grpcAddress).toList(),
+                Feature.NEWEST_FORMAT);
     }
 
     private void stream(Choice current) throws IOException, InterruptedException {

@@ -30,11 +30,7 @@ public final class ClusterClock implements EntryClock {
     /// A member's answer about its clocks.
     ///
     /// @param clusterMicros its idea of the cluster's time; `UNKNOWN` if it has none
-    public record Reading(long wallMicros, long clusterMicros) {
-        public static Reading ofWall(long micros) {
-            return new Reading(micros, UNKNOWN);
-        }
-    }
+    public record Reading(long wallMicros, long clusterMicros) {}
 
     /// The bounds of a wall clock's offset, which are as far apart as the request took.
     ///
@@ -172,7 +168,7 @@ public final class ClusterClock implements EntryClock {
 
     private Sample ownSample() {
         long before = monotonic();
-        return sample(before, Reading.ofWall(wallMicros.getAsLong()));
+        return sample(before, new Reading(wallMicros.getAsLong(), UNKNOWN));
     }
 
     /// Returns how far a sampled clock is certainly ahead of the cluster's time, or behind it.

@@ -12,7 +12,8 @@ record CommandRoute(
         ReplicatedLog log,
         Leadership leadership,
         PeerCalls remote,
-        Predicate<PendingCommand> isAdmitted)
+        Predicate<PendingCommand> isAdmitted,
+        Predicate<PendingCommand> isDelayed)
         implements PendingCommands.Route {
 
     @Override
@@ -21,6 +22,9 @@ record CommandRoute(
             call.attemptFailed(
                     attempt, new ProposalFailure.Refused(ProposalFailure.Reason.READ_ONLY, null));
             return true;
+        }
+        if (isDelayed.test(call)) {
+            return false;
         }
         if (leadership.isLeading()) {
             call.propose(log, attempt);

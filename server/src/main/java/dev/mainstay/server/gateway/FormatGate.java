@@ -4,12 +4,16 @@ import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.Store;
+import dev.mainstay.statemachine.command.Command.NodeStart;
 import dev.mainstay.statemachine.command.Command.PutSetting;
+import dev.mainstay.statemachine.command.CommandCodec;
 import dev.mainstay.support.Deadline;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -19,26 +23,31 @@ import org.slf4j.LoggerFactory;
 /// Keeps each [Feature] out of the log until no member runs a build that lacks it: such a member
 /// would stop, or store and answer something else than the others.
 ///
-/// Each member writes the newest format that it reads into a replicated setting of its own. The
-/// leader raises the group's format to the lowest of these, replicas without a vote included. The
-/// group's format never goes down. Format 1 is etcd's keys, leases and settings.
+/// A leader raises a format below [#OLDEST_FORMAT] at once, and no data are written before that. It
+/// waits for no member, because a member that cannot read that format gets no entries.
+///
+/// For later formats, each member writes the newest format that it reads into a replicated setting
+/// of its own. The leader raises the group's format to the lowest of these, replicas without a vote
+/// included. The group's format never goes down.
 public final class FormatGate {
 
-    private static final String GROUP = "format";
-    private static final String MEMBER = "format.member.";
+    /// The oldest format in which this build writes. It reads all formats.
+    public static final int OLDEST_FORMAT = 4;
+
+    public static final String GROUP = "format";
+    public static final String MEMBER = "format.member.";
 
     /// The format with which the cluster was founded. Releases before format 4 did not write it.
     private static final String FOUNDED = "format.founded";
 
-    /// Follows the group's format from 3 on. Builds of format 2 never compare that number with
-    /// their own, but they stop with this text when the setting is not a plain number.
-    private static final String NOTICE =
-            " is the cluster's format: this build is too old for it, install a newer one";
+    /// The format that the cluster has left without waiting for its members.
+    private static final String RAISED_FROM = "format.raised_from";
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Logger LOG = LoggerFactory.getLogger(FormatGate.class);
 
     private final Gateway gateway;
+    private final AtomicBoolean isWriting = new AtomicBoolean();
 
     /// The group's format is at least this. Volatile: written by any thread that reads the store.
     private volatile int known = 1;
@@ -53,34 +62,64 @@ public final class FormatGate {
         return known >= feature.format() || inUse() >= feature.format();
     }
 
-    /// Like [#allows], but first waits a limited time for a new cluster to choose its format.
-    public boolean awaitAllows(Feature feature) {
-        var _ =
-                Deadline.in(TIMEOUT.multipliedBy(2))
-                        .awaitUninterruptibly(Duration.ofMillis(20), () -> allows(Feature.SQL));
-        return allows(feature);
+    /// Returns whether the group has reached [#OLDEST_FORMAT]. Once true, it stays true.
+    public boolean isSupported() {
+        return known >= OLDEST_FORMAT || inUse() >= OLDEST_FORMAT;
+    }
+
+    /// @param stored the value of the setting [#GROUP]
+    public static boolean isSupported(byte @Nullable [] stored) {
+        return parse(stored) >= OLDEST_FORMAT;
+    }
+
+    /// Returns whether a command must wait for [#OLDEST_FORMAT]. Settings do not wait: they raise
+    /// the format, and lift a fence.
+    public boolean delays(PendingCommand call) {
+        if (isSupported()) {
+            return false;
+        }
+        var command = CommandCodec.decode(ByteBuffer.wrap(call.command()));
+        return !(command instanceof PutSetting || command instanceof NodeStart);
+    }
+
+    /// Returns whether nodes that cannot read [#OLDEST_FORMAT] may still return.
+    public boolean mayHaveOldNodes() {
+        return !isSupported() || setting(gateway.store(), RAISED_FROM) != null;
     }
 
     /// Returns the group's format.
     public int inUse() {
-        int format = parse(setting(gateway.store(), GROUP));
+        int format = inUse(gateway.store());
         known = format;
         return format;
     }
 
-    /// Returns whether the cluster has had the feature from its start, and was not upgraded to it.
-    public boolean wasFoundedWith(Feature feature) {
-        return parse(setting(gateway.store(), FOUNDED)) >= feature.format();
+    public static int inUse(Store store) {
+        return parse(setting(store, GROUP));
+    }
+
+    /// Returns the value of the setting [#GROUP]. Builds of format 2 never compare the number with
+    /// their own, but they stop with this text because it is not a plain number.
+    public static String text(int format) {
+        return format
+                + " is the cluster's format: this build is too old for it, install a newer one";
+    }
+
+    /// Returns whether release 0.4 or a later one has founded the cluster.
+    public boolean wasFoundedWithLeases() {
+        return setting(gateway.store(), FOUNDED) != null;
     }
 
     /// Returns the newest format that a member is known to read, without asking the member.
     public int of(Member member) {
-        return Math.max(inUse(), parse(setting(gateway.store(), name(member.id()))));
+        var raisedFrom = setting(gateway.store(), RAISED_FROM);
+        int published = parse(setting(gateway.store(), name(member.id())));
+        return Math.max(published, raisedFrom == null ? inUse() : parse(raisedFrom));
     }
 
     /// Returns why this build must not serve the store's data; null if it may.
     public static @Nullable String refusal(Store store) {
-        int format = parse(setting(store, GROUP));
+        int format = inUse(store);
         return format <= Feature.NEWEST_FORMAT
                 ? null
                 : "the cluster uses format %d, but this build reads up to %d: upgrade it"
@@ -95,29 +134,49 @@ public final class FormatGate {
     /// @param isFounder whether this process has founded the cluster. Release 0.1 stored no format,
     ///   and so its clusters look like new ones otherwise
     public void advance(ToIntFunction<Member> runningFormat, boolean isFounder) {
+        known = inUse(gateway.store());
+        if (isWriting.get()) {
+            return;
+        }
         var self = name(gateway.status().self());
         if (parse(setting(gateway.store(), self)) != Feature.NEWEST_FORMAT) {
             write(self, Integer.toString(Feature.NEWEST_FORMAT), null);
             return;
         }
-        var stored = setting(gateway.store(), GROUP);
-        int current = parse(stored);
-        if (current >= Feature.NEWEST_FORMAT || !gateway.status().isLeader()) {
+        if (gateway.leadingTerm() == 0) {
             return;
         }
-        int common = lowest(member -> parse(setting(gateway.store(), name(member.id()))));
-        if (common > current && current >= Feature.SQL.format()) {
-            // A member that went back to a build of format 2 has left its higher number behind.
-            common = Math.min(common, lowest(runningFormat));
+        var stored = setting(gateway.store(), GROUP);
+        int current = parse(stored);
+        if (current < OLDEST_FORMAT && !hasOrigin()) {
+            boolean isNew = stored == null && (isFounder || gateway.since() == 1);
+            write(
+                    isNew ? FOUNDED : RAISED_FROM,
+                    Integer.toString(isNew ? OLDEST_FORMAT : current),
+                    null);
+            return;
         }
-        if (common > current) {
-            LOG.info("all members read format {}: the cluster uses it from now on", common);
-            if (stored == null && (isFounder || gateway.since() == 1)) {
-                write(FOUNDED, Integer.toString(common), null);
-            }
-            var value = common + (common > Feature.SQL.format() ? NOTICE : "");
-            write(GROUP, value, stored == null ? new byte[0] : stored);
+        int next = current < OLDEST_FORMAT ? OLDEST_FORMAT : common(current, runningFormat);
+        if (next > current) {
+            LOG.info("the cluster uses format {} from now on", next);
+            write(GROUP, text(next), stored == null ? new byte[0] : stored);
         }
+    }
+
+    /// Returns the pause between two calls of [#advance], which is short while writes wait.
+    public Duration pause() {
+        return Duration.ofMillis(
+                known >= OLDEST_FORMAT || gateway.pullStatus() != null ? 1_000 : 20);
+    }
+
+    private boolean hasOrigin() {
+        return wasFoundedWithLeases() || setting(gateway.store(), RAISED_FROM) != null;
+    }
+
+    private int common(int current, ToIntFunction<Member> runningFormat) {
+        int published = lowest(member -> parse(setting(gateway.store(), name(member.id()))));
+        // A member that went back to its old build may have left its higher number behind.
+        return published > current ? Math.min(published, lowest(runningFormat)) : current;
     }
 
     private int lowest(ToIntFunction<Member> format) {
@@ -149,6 +208,7 @@ public final class FormatGate {
     private void write(String name, String value, byte @Nullable [] expected) {
         var bytes = value.getBytes(StandardCharsets.US_ASCII);
         var command = new PutSetting(gateway.newId(), gateway.since(), name, bytes, expected);
-        gateway.write(command, Deadline.in(TIMEOUT), _ -> {});
+        isWriting.set(true);
+        gateway.write(command, Deadline.in(TIMEOUT), _ -> isWriting.set(false));
     }
 }

@@ -26,6 +26,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The [Gateway] of one Raft group.
@@ -126,6 +127,11 @@ public final class GroupGateway implements Gateway {
 
     /// Completes the wiring and starts the periodic tasks.
     public void start(Dependencies dependencies) {
+        start(dependencies, _ -> false);
+    }
+
+    /// @param isDelayed whether a command must wait before it is proposed or forwarded
+    public void start(Dependencies dependencies, Predicate<PendingCommand> isDelayed) {
         var log = dependencies.log;
         var leases =
                 new GroupLeases(
@@ -178,7 +184,8 @@ public final class GroupGateway implements Gateway {
                         log,
                         leadership,
                         dependencies.remote,
-                        call -> !members.isStandby() && fence.admits(call)));
+                        call -> !members.isStandby() && fence.admits(call),
+                        isDelayed));
         schedule(log, freshness, retention);
         scheduler.begin();
     }

@@ -33,7 +33,8 @@ final class PendingCommands implements AwaitedTransactions {
     /// Sends an attempt to the log or to the leader. Set once, before the first command.
     interface Route {
 
-        /// Sends `call` as attempt number `attempt`; returns false if there is no leader.
+        /// Sends `call` as attempt number `attempt`; returns false if it must wait, as for a
+        /// leader.
         boolean send(PendingCommand call, int attempt);
     }
 

@@ -54,14 +54,16 @@ public final class StoreDirectory {
 
     /// Opens the existing state, and deletes the directories that an earlier run left over.
     public static StoreDirectory open(Path parent) throws IOException {
-        var lines = lines(parent);
-        var directory =
-                new StoreDirectory(
-                        parent,
-                        HexFormat.fromHexDigitsToLong(lines.get(1)),
-                        Long.parseLong(lines.get(0)));
+        var directory = read(parent);
         directory.deleteOthers();
         return directory;
+    }
+
+    /// Like [#open], but changes no file.
+    public static StoreDirectory read(Path parent) throws IOException {
+        var lines = lines(parent);
+        return new StoreDirectory(
+                parent, HexFormat.fromHexDigitsToLong(lines.get(1)), Long.parseLong(lines.get(0)));
     }
 
     public synchronized Path current() {

@@ -168,8 +168,7 @@ final class RoleSteps {
     private void addVersion(SqlConnection target) {
         var version = source.majorVersion() >= 16 ? "18" : "15";
         var name = ServerVersion.SETTING;
-        // A cluster of release 0.3 lacks the setting, and has only the version 15.
-        var present = target.value("SELECT coalesce(current_setting('" + name + "', true), '15')");
+        var present = target.value("SELECT current_setting('" + name + "')");
         if (version.equals("18") || !present.equals(version)) {
             var sql =
                     "ALTER DATABASE %s SET %s = %s; SET LOCAL %2$s = %3$s"

@@ -21,7 +21,6 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 
 /// The request for a member's clocks, see [ClusterClock]. The response is the two numbers of a
 /// [Reading], in eight bytes each. Any thread.
@@ -40,19 +39,14 @@ public final class ClockRpc {
     private ClockRpc() {}
 
     /// Blocks, and returns nothing if the member does not answer in time.
-    ///
-    /// @param ofOldBuild asks a member that does not know this request
-    public static Optional<Reading> ask(
-            Channel member, long group, Duration timeout, Supplier<Optional<Reading>> ofOldBuild) {
+    public static Optional<Reading> ask(Channel member, long group, Duration timeout) {
         var options =
                 CallOptions.DEFAULT.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS);
         var request = ReportRequest.newBuilder().setGroup(group).build();
         try {
             return Optional.of(ClientCalls.blockingUnaryCall(member, READ, options, request));
-        } catch (StatusRuntimeException e) {
-            return e.getStatus().getCode() == Status.Code.UNIMPLEMENTED
-                    ? ofOldBuild.get()
-                    : Optional.empty();
+        } catch (StatusRuntimeException _) {
+            return Optional.empty();
         }
     }
 

@@ -118,17 +118,8 @@ public final class PeerLinks implements Peers, PeerCalls {
     private TermStream termStream(Member member) {
         var request =
                 TermRequest.newBuilder().setGroup(group).setMember(member.id().toString()).build();
-        var stream =
-                new TermStream(
-                        request,
-                        answer ->
-                                stub(member, ReadIndexRounds.ANSWER_TIME_MAX)
-                                        .term(
-                                                request,
-                                                new UnaryObserver<>(
-                                                        r -> answer.accept(r.getTerm()),
-                                                        _ -> answer.accept(NO_ANSWER))),
-                        ReadIndexRounds.ANSWER_TIME_MAX.toNanos());
+        var stream = new TermStream(request, ReadIndexRounds.ANSWER_TIME_MAX.toNanos());
+
         stream.open(channels.to(member.grpcAddress()));
         return stream;
     }

@@ -11,6 +11,7 @@ import dev.mainstay.consensus.ReadIndex.Reach;
 import dev.mainstay.consensus.ReplicatedLog;
 import dev.mainstay.consensus.Role;
 import dev.mainstay.server.gateway.CommandFootprints;
+import dev.mainstay.server.gateway.FormatGate;
 import dev.mainstay.server.gateway.GroupGateway;
 import dev.mainstay.server.gateway.Leases.Answer;
 import dev.mainstay.server.gateway.ReadAhead;
@@ -84,15 +85,6 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
 
     private static boolean isCancelled(StreamObserver<?> observer) {
         return observer instanceof ServerCallStreamObserver<?> call && call.isCancelled();
-    }
-
-    @Override
-    public void term(TermRequest request, StreamObserver<TermResponse> answer) {
-        try {
-            answer(answer, term(request));
-        } catch (StatusRuntimeException e) {
-            answer.onError(e);
-        }
     }
 
     private TermResponse term(TermRequest request) {
@@ -357,6 +349,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
                         .setCommitted(own.committed())
                         .setVersion(own.version())
                         .setDiskFull(own.isDiskFull())
+                        .setFormat(FormatGate.inUse(gateway.store()))
                         .build());
     }
 

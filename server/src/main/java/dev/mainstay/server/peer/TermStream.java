@@ -4,7 +4,6 @@ import dev.mainstay.consensus.Peers;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
-import io.grpc.Status;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientCalls;
@@ -13,8 +12,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -32,14 +29,9 @@ final class TermStream implements ClientResponseObserver<TermRequest, TermRespon
                     .setResponseMarshaller(ProtoUtils.marshaller(TermResponse.getDefaultInstance()))
                     .build();
 
-    /// How long unary calls are used for a member whose build lacks this stream. It may be upgraded
-    /// at any time.
-    private static final long OLD_NANOS = TimeUnit.SECONDS.toNanos(30);
-
     private record Request(LongConsumer answer, long since) {}
 
     private final TermRequest request;
-    private final Consumer<LongConsumer> unaryCall;
     private final long timeoutNanos;
 
     /// Guarded by `this`, like all below.
@@ -48,14 +40,9 @@ final class TermStream implements ClientResponseObserver<TermRequest, TermRespon
     private @Nullable ClientCallStreamObserver<TermRequest> call;
     private boolean isBroken;
 
-    /// When the member last reported that it lacks this stream.
-    private @Nullable Long oldSince;
-
-    /// @param unaryCall requests the term by a unary call
     /// @param timeoutNanos after which a missing response breaks the stream
-    TermStream(TermRequest request, Consumer<LongConsumer> unaryCall, long timeoutNanos) {
+    TermStream(TermRequest request, long timeoutNanos) {
         this.request = request;
-        this.unaryCall = unaryCall;
         this.timeoutNanos = timeoutNanos;
     }
 
@@ -70,12 +57,11 @@ final class TermStream implements ClientResponseObserver<TermRequest, TermRespon
 
     /// Returns whether this stream should be replaced by a new one.
     synchronized boolean isOver() {
-        return isBroken && (oldSince == null || System.nanoTime() - oldSince > OLD_NANOS);
+        return isBroken;
     }
 
     void ask(LongConsumer answer) {
         boolean isAsked;
-        boolean isOld;
         synchronized (this) {
             long now = System.nanoTime();
             var first = open.peek();
@@ -85,16 +71,13 @@ final class TermStream implements ClientResponseObserver<TermRequest, TermRespon
                 stream.cancel("no answer", null);
                 stream = null;
             }
-            isOld = oldSince != null;
             isAsked = stream != null;
             if (stream != null) {
                 open.add(new Request(answer, now));
                 stream.onNext(request);
             }
         }
-        if (isOld) {
-            unaryCall.accept(answer);
-        } else if (!isAsked) {
+        if (!isAsked) {
             answer.accept(Peers.NO_ANSWER);
         }
     }
@@ -112,21 +95,16 @@ final class TermStream implements ClientResponseObserver<TermRequest, TermRespon
 
     @Override
     public void onError(Throwable t) {
-        if (Status.fromThrowable(t).getCode() == Status.Code.UNIMPLEMENTED) {
-            end(true).forEach(pending -> unaryCall.accept(pending.answer));
-        } else {
-            onCompleted();
-        }
+        onCompleted();
     }
 
     @Override
     public void onCompleted() {
-        end(false).forEach(pending -> pending.answer.accept(Peers.NO_ANSWER));
+        end().forEach(pending -> pending.answer.accept(Peers.NO_ANSWER));
     }
 
-    private synchronized List<Request> end(boolean isOld) {
+    private synchronized List<Request> end() {
         isBroken = true;
-        oldSince = isOld ? (Long) System.nanoTime() : null;
         var left = new ArrayList<>(open);
         open.clear();
         return left;

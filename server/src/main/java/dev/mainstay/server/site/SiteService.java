@@ -8,12 +8,9 @@ import dev.mainstay.server.follow.ArchiveSource;
 import dev.mainstay.server.follow.Following;
 import dev.mainstay.server.follow.PrimaryPosition;
 import dev.mainstay.server.gateway.CascadingReplicas;
-import dev.mainstay.server.gateway.FormatGate;
 import dev.mainstay.server.gateway.GroupGateway;
 import dev.mainstay.server.gateway.WriteFence;
 import dev.mainstay.server.group.Timelines;
-import dev.mainstay.sql.txn.store.ReplicatedStore;
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.Position;
 import io.grpc.ServerServiceDefinition;
 import java.io.IOException;
@@ -108,9 +105,6 @@ public final class SiteService {
         if (!AdminService.isAddress(address)) {
             throw SiteNode.refusal("not host:port: " + address);
         }
-        if (!upstream.isEmpty()) {
-            requireFormat();
-        }
         var urls = List.of("http://" + address);
         var members = gateway.members();
         var announced =
@@ -118,14 +112,6 @@ public final class SiteService {
                         ? members.announce(urls, true)
                         : members.announceCascading(urls, upstream);
         return Map.of("number", Long.toString(announced.number()));
-    }
-
-    private void requireFormat() throws LogOperationException {
-        if (!new FormatGate(gateway).awaitAllows(Feature.PULLED_ENTRIES)) {
-            throw SiteNode.refusal(
-                    String.valueOf(
-                            ReplicatedStore.unavailable(Feature.PULLED_ENTRIES).getMessage()));
-        }
     }
 
     static Map<String, String> describe(Position own, PrimaryPosition primary) {
@@ -254,7 +240,6 @@ public final class SiteService {
                 }
             }
         } else {
-            requireFormat();
             fencing.supersede();
             node.demote(standby -> standby.pointedAt(sources));
         }
@@ -374,7 +359,6 @@ public final class SiteService {
 
     private Map<String, String> fence(Map<String, String> request)
             throws LogOperationException, IOException, InterruptedException {
-        requireFormat();
         if (text(request, "is_repeated").equals("true")) {
             fencing.confirm(fenceOf(request));
             return DONE;

@@ -32,7 +32,6 @@ import dev.mainstay.sql.setting.SettingRules;
 import dev.mainstay.sql.txn.ReplacedDefinitions;
 import dev.mainstay.sql.txn.RetainedRanges;
 import dev.mainstay.sql.txn.TransactionManager;
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.support.Deadline;
 import java.time.Duration;
@@ -96,7 +95,7 @@ final class SqlUpkeep implements AutoCloseable {
 
     void addJobs(Jobs jobs, EventLog eventLog, SqlServer.Dependencies node, Identity identity) {
         boolean isFounder = identity.isNew() && !identity.founders().isEmpty();
-        jobs.everywhere("raise format", () -> raiseFormat(isFounder));
+        jobs.everywhere("raise format", () -> raiseFormat(isFounder)).every(formats::pause);
         jobs.everywhere("sample position", cluster::samplePosition);
         new LoadRecorder(sessions.load(), gateway, cluster, identity.directory())
                 .addJobs(jobs, identity.member().name());
@@ -139,10 +138,10 @@ final class SqlUpkeep implements AutoCloseable {
                 index);
     }
 
-    /// Returns a task that does nothing until all members read the format that has SQL.
+    /// Returns a task that does nothing until the cluster has a format in which this build writes.
     private Jobs.Task withSql(Runnable work) {
         return () -> {
-            if (formats.allows(Feature.SQL)) {
+            if (formats.isSupported()) {
                 work.run();
             }
         };
@@ -224,14 +223,14 @@ final class SqlUpkeep implements AutoCloseable {
 
     /// Repairs the catalog once, as soon as no member runs an old build that can damage it.
     private void repairCatalog() {
-        if (!isCatalogChecked && formats.allows(Feature.LOCK_TERMS)) {
+        if (!isCatalogChecked && formats.isSupported()) {
             SqlEngine.repair(transactions, new CatalogStore()).forEach(LOG::warn);
             isCatalogChecked = true;
         }
     }
 
     private void upgradeIndexes() {
-        if (formats.allows(Feature.MORE_KEY_TYPES) && indexUpgrade.isNeeded()) {
+        if (formats.isSupported() && indexUpgrade.isNeeded()) {
             indexUpgrade.run(LOG::warn);
         }
     }

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /// Mutual TLS between the Raft ports.
 ///
-/// Older builds use plain text there. So each member that supports TLS says so in a replicated
+/// A running cluster turns TLS on node by node. So each member that has TLS says so in a replicated
 /// setting, and is called by TLS from then on. Once all members have, plain text is refused for
 /// good. A new cluster starts in that state.
 public final class RaftTls implements PeerEncryption {

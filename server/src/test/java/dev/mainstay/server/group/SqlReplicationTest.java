@@ -97,7 +97,7 @@ class SqlReplicationTest {
                     for (var member : group.running()) {
                         new FormatGate(member.gateway()).advance(_ -> Feature.NEWEST_FORMAT, true);
                     }
-                    return new FormatGate(leader.gateway()).allows(Feature.SQL);
+                    return new FormatGate(leader.gateway()).isSupported();
                 });
     }
 

@@ -13,7 +13,6 @@ import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.LongConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -23,25 +22,22 @@ class TermStreamTest {
     private static final long LONG = Long.MAX_VALUE;
 
     private final List<StreamObserver<TermResponse>> asked = new ArrayList<>();
-    private final List<LongConsumer> alone = new ArrayList<>();
     private final List<String> heard = new ArrayList<>();
     private final List<Server> servers = new ArrayList<>();
     private final List<ManagedChannel> channels = new ArrayList<>();
 
-    private TermStream open(boolean isOld, long timeoutNanos) throws IOException {
+    private TermStream open(long timeoutNanos) throws IOException {
         var name = InProcessServerBuilder.generateName();
         var builder = InProcessServerBuilder.forName(name).directExecutor();
-        if (!isOld) {
-            builder.addService(
-                    ServerServiceDefinition.builder(TermStream.SERVICE)
-                            .addMethod(
-                                    TermStream.ASK, ServerCalls.asyncBidiStreamingCall(this::serve))
-                            .build());
-        }
+
+        builder.addService(
+                ServerServiceDefinition.builder(TermStream.SERVICE)
+                        .addMethod(TermStream.ASK, ServerCalls.asyncBidiStreamingCall(this::serve))
+                        .build());
         servers.add(builder.build().start());
         var channel = InProcessChannelBuilder.forName(name).directExecutor().build();
         channels.add(channel);
-        var stream = new TermStream(TermRequest.getDefaultInstance(), alone::add, timeoutNanos);
+        var stream = new TermStream(TermRequest.getDefaultInstance(), timeoutNanos);
         stream.open(channel);
         return stream;
     }
@@ -77,7 +73,7 @@ class TermStreamTest {
 
     @Test
     void answers_belongToTheQuestionsInTheirOrder() throws IOException {
-        var stream = open(false, LONG);
+        var stream = open(LONG);
 
         stream.ask(term -> heard.add("a " + term));
         stream.ask(term -> heard.add("b " + term));
@@ -87,12 +83,11 @@ class TermStreamTest {
         answer(7);
 
         assertThat(heard).containsExactly("a 5", "b 6", "c 7");
-        assertThat(alone).isEmpty();
     }
 
     @Test
     void theEndOfTheStream_isNoAnswer_andAnotherOneTakesItsPlace() throws IOException {
-        var stream = open(false, LONG);
+        var stream = open(LONG);
         stream.ask(term -> heard.add("a " + term));
         assertThat(stream.isOver()).isFalse();
 
@@ -105,24 +100,12 @@ class TermStreamTest {
 
     @Test
     void aMemberThatIsSilentForLong_isNoLongerAsked() throws IOException {
-        var stream = open(false, -1);
+        var stream = open(-1);
         stream.ask(term -> heard.add("a " + term));
 
         stream.ask(term -> heard.add("b " + term));
 
         assertThat(heard).contains("cancelled", "a " + Peers.NO_ANSWER, "b " + Peers.NO_ANSWER);
         assertThat(stream.isOver()).isTrue();
-    }
-
-    @Test
-    void anOlderMember_isAskedByCalls() throws IOException {
-        var stream = open(true, LONG);
-
-        stream.ask(term -> heard.add("a " + term));
-        stream.ask(term -> heard.add("b " + term));
-
-        assertThat(alone).hasSize(2);
-        assertThat(heard).isEmpty();
-        assertThat(stream.isOver()).as("not asked anew at once").isFalse();
     }
 }

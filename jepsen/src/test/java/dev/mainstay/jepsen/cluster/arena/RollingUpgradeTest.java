@@ -18,11 +18,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The short form of `bench/rolling`: three nodes are upgraded one by one while a client writes.
+/// Upgrades three nodes one by one to the next format, while a client writes.
 ///
-/// The "old build" is this build, patched to announce the previous format, so the test needs no
-/// release. It covers the gate and the switch of the format, and not the code of a real release.
+/// The "new build" is this build, patched to announce one more format. The test covers the gate and
+/// the switch of the format; `bench/rolling` covers the code of the last release.
 @Tag("blackbox")
+@Tag("long")
+@Tag("release")
 class RollingUpgradeTest {
 
     private static final Path HOME = Path.of(System.getProperty("mainstay.home", ""));
@@ -39,8 +41,8 @@ class RollingUpgradeTest {
     @Test
     void theFormatSwitches_afterTheLastNode_andNoWriteIsLost(@TempDir Path folder)
             throws Exception {
-        var patch = folder.resolve("old-build");
-        compileOldBuild(patch);
+        var patch = folder.resolve("installed");
+        compileNewBuild(folder.resolve("new-build"));
         var plan = LocalArena.builder().setting("ha.election_timeout", "2s");
         try (var arena = plan.classPathPrefix(patch).start()) {
             for (int node = 0; node < arena.size(); node++) {
@@ -50,8 +52,8 @@ class RollingUpgradeTest {
             var format = "select max(newest_format) from ha.upgrade_status";
             int old = Integer.parseInt(Queries.rows(ports.getFirst(), format).getFirst());
             awaitFormats(old + "|" + old, old + "|" + old, old + "|" + old);
-            // The running nodes have loaded the patched classes. A restarted node finds none.
-            Files.move(patch, folder.resolve("uninstalled"));
+            // The running nodes have loaded their classes. A restarted node finds the patched ones.
+            Files.move(folder.resolve("new-build"), patch);
 
             var writer = Thread.ofPlatform().start(this::write);
             try {
@@ -73,19 +75,19 @@ class RollingUpgradeTest {
     }
 
     /// Compiles every class of the server that uses the constant, since javac has inlined it.
-    private static void compileOldBuild(Path into) throws Exception {
+    private static void compileNewBuild(Path into) throws Exception {
         var edits = new ArrayList<Edit>();
         try (var files = Files.walk(HOME.resolve("server/src/main/java"))) {
             for (var file : files.filter(Files::isRegularFile).toList()) {
                 var text = Files.readString(file);
                 if (text.contains(NEWEST)) {
-                    var patched = text.replace(NEWEST, "(" + NEWEST + " - 1)");
+                    var patched = text.replace(NEWEST, "(" + NEWEST + " + 1)");
                     edits.add(new Edit(HOME.relativize(file).toString(), text, patched));
                 }
             }
         }
         List<String> none = List.of();
-        var patch = new PlantedBug("old-build", "", none, none, none, 0, Map.of(), edits);
+        var patch = new PlantedBug("new-build", "", none, none, none, 0, Map.of(), edits);
         Mutants.ofCheckout().compile(patch, into);
     }
 

@@ -61,6 +61,7 @@ record LocalJoin(ClusterFolder folder, NodeStarter starter, LaunchCommand launch
     private static Member announce(
             NodeConfig config, @Nullable String replicaOf, RemoteAdmin remote)
             throws CommandFailure {
+        remote.requireSupported();
         var self = MemberAddresses.newMember(config);
         if (replicaOf == null) {
             return self;

@@ -17,6 +17,9 @@ import dev.mainstay.server.admin.TextCalls;
 import dev.mainstay.server.backup.BackupService;
 import dev.mainstay.server.cli.terminal.CommandFailure;
 import dev.mainstay.server.follow.Probe;
+import dev.mainstay.server.peer.PeerGrpc;
+import dev.mainstay.server.peer.ReportRequest;
+import dev.mainstay.server.peer.ReportResponse;
 import dev.mainstay.support.Deadline;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
@@ -34,7 +37,6 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,6 +64,7 @@ public final class RemoteAdmin implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteAdmin.class);
 
     private final String endpoint;
+    private final ConnectionOptions access;
 
     /// The reason for waiting that was logged last.
     private String waitsFor = "";
@@ -77,6 +80,7 @@ public final class RemoteAdmin implements AutoCloseable {
 
     public RemoteAdmin(String endpoint, ConnectionOptions access) throws CommandFailure {
         this.endpoint = MemberAddresses.endpoint(endpoint);
+        this.access = access;
         var credentials = access.credentials(endpoint.startsWith("https://"));
         this.connection = Grpc.newChannelBuilder(this.endpoint, credentials).build();
         try {
@@ -302,11 +306,10 @@ public final class RemoteAdmin implements AutoCloseable {
         return new CommandFailure(ConnectionErrors.of(endpoint, e));
     }
 
-    /// Asks the node to describe itself as an upstream. Returns null if its build is too old for
-    /// that.
+    /// Asks the node to describe itself as an upstream. Fails if its build is too old for that.
     ///
     /// @param announced the number of an announced member; 0 for none
-    public @Nullable Probe probe(long announced) throws CommandFailure {
+    public Probe probe(long announced) throws CommandFailure {
         try {
             return Probe.ask(
                     channel,
@@ -317,9 +320,32 @@ public final class RemoteAdmin implements AutoCloseable {
                 throw new CommandFailure(endpoint + ": " + e.getMessage());
             }
             if (cause.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
-                return null;
+                throw NeighbourCheck.refusal(endpoint, NeighbourCheck.OLD_RELEASE);
             }
             throw failure(cause);
+        }
+    }
+
+    ReportResponse report(long group) throws CommandFailure {
+        try {
+            return PeerGrpc.newBlockingStub(channel)
+                    .withDeadlineAfter(2 * ANSWER_SECONDS_MAX, TimeUnit.SECONDS)
+                    .report(ReportRequest.newBuilder().setGroup(group).build());
+        } catch (StatusRuntimeException e) {
+            throw failure(e);
+        }
+    }
+
+    /// Fails if a new node of this build cannot run beside the node's cluster.
+    public void requireSupported() throws CommandFailure {
+        var probe = probe(0);
+        var report = report(probe.cluster());
+        NeighbourCheck.judge(
+                Map.of(endpoint, report), !probe.isSupported() && probe.position().revision() > 1);
+        if (report.getFormat() == 0) {
+            // Release 0.4 does not report its format, but an old member shows that it is too low.
+            var members = probe.state().primary().members().stream().map(Member::grpcAddress);
+            NeighbourCheck.require(access, probe.cluster(), members.toList(), false);
         }
     }
 

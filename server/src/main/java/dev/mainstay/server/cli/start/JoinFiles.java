@@ -22,7 +22,7 @@ public final class JoinFiles {
             NodeStarter starter, NodeConfig config, MemberId self, RemoteAdmin remote)
             throws CommandFailure, IOException {
         var probe = remote.probe(self.number());
-        FollowFile.write(config.directory(), probe == null ? null : following(probe));
+        FollowFile.write(config.directory(), following(probe));
         starter.writeBootstrap(
                 config.directory(), new BootstrapOptions(remote.group(), self, List.of()));
     }

@@ -108,6 +108,7 @@ final class PeerJoin {
         discovery.fetchCertificate(member);
         try (var remote = connect(member)) {
             ServerCommand.requireReachable(loaded, remote);
+            remote.requireSupported();
             requireLeader(remote);
             // This strict read also brings the remote node's list of members up to date.
             var id = ServerCommand.joining(loaded, remote);
@@ -173,11 +174,7 @@ final class PeerJoin {
         try (var remote = connect(member)) {
             ServerCommand.requireSameGroup(loaded, remote);
             requireLeader(remote);
-            RemoteAdmin.Condition isOnSameSide =
-                    () -> {
-                        var probe = remote.probe(0);
-                        return isStandby == (probe != null && probe.isStandby());
-                    };
+            RemoteAdmin.Condition isOnSameSide = () -> isStandby == remote.probe(0).isStandby();
             remote.add(MemberAddresses.member(self, loaded), isOnSameSide);
             isLeftOut = !remote.names().contains(loaded.name()) && !isOnSameSide.holds();
         }

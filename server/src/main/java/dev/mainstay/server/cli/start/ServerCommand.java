@@ -229,11 +229,11 @@ public final class ServerCommand implements Callable<Integer> {
                 new RemoteAdmin(endpoint, ConnectionOptions.of(config.security(), user))) {
             if (isNew(config)) {
                 requireReachable(config, remote);
-                var probe = standbyOf == null ? null : remote.probe(0);
-                if (standbyOf != null && (probe == null || !probe.isStandby())) {
+                if (standbyOf != null && !remote.probe(0).isStandby()) {
                     throw new CommandFailure(endpoint + " belongs to no standby cluster");
                 }
                 remote.requireUnused(MemberAddresses.newMember(config).raftAddress());
+                remote.requireSupported();
                 JoinFiles.write(starter, config, joining(config, remote), remote);
             } else {
                 requireSameGroup(config, remote);
@@ -293,8 +293,7 @@ public final class ServerCommand implements Callable<Integer> {
     public static MemberId joining(NodeConfig config, RemoteAdmin remote)
             throws CommandFailure, InterruptedException {
         var self = MemberAddresses.newMember(config);
-        var probe = remote.probe(0);
-        if (probe != null && probe.isStandby()) {
+        if (remote.probe(0).isStandby()) {
             return self.id();
         }
         var announced = remote.announced(self.raftAddress());

@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.jspecify.annotations.Nullable;
 
 /// The primary that `--standby-of` or `cluster.standby_of` names.
 ///
@@ -57,16 +56,17 @@ public record StandbySource(long cluster, List<String> sources) {
     /// fenced cluster could not record its standby.
     static long writingCluster(RemoteAdmin remote) throws CommandFailure {
         var probe = probe(remote);
-        if (probe != null && (probe.isStandby() || probe.fence() != 0)) {
+        if (probe.isStandby() || probe.fence() != 0) {
             throw new CommandFailure(remote + " belongs to a standby or a fenced cluster");
         }
         return check(remote.toString(), probe).cluster();
     }
 
     /// Asks again for a while, because a new cluster takes a few seconds to choose its format.
-    private static @Nullable Probe probe(RemoteAdmin remote) throws CommandFailure {
+    private static Probe probe(RemoteAdmin remote) throws CommandFailure {
+        remote.requireSupported();
         var probe = remote.probe(0);
-        for (int left = PROBES_MAX; left > 0 && probe != null && !probe.isSupported(); left--) {
+        for (int left = PROBES_MAX; left > 0 && !probe.isSupported(); left--) {
             LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
             probe = remote.probe(0);
         }
@@ -81,8 +81,8 @@ public record StandbySource(long cluster, List<String> sources) {
         return addresses;
     }
 
-    private static Probe check(String address, @Nullable Probe primary) throws CommandFailure {
-        if (primary == null || !primary.isSupported()) {
+    private static Probe check(String address, Probe primary) throws CommandFailure {
+        if (!primary.isSupported()) {
             throw new CommandFailure(
                     address + " cannot have a standby until its upgrade is finished");
         }

@@ -16,7 +16,6 @@ import dev.mainstay.sql.txn.store.ReplicatedStore.CommitResult;
 import dev.mainstay.sql.txn.store.ReplicatedStore.Effects;
 import dev.mainstay.sql.txn.store.SessionAsyncCommits.Author;
 import dev.mainstay.sql.txn.store.TransactionStatus;
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.support.Deadline;
@@ -144,8 +143,8 @@ final class CommitSender {
 
     void awaitFormat() {
         if (!ClusterWait.of(WaitEvent.NODE_START, waits.timeout)
-                .until(GatewayWaits.POLL, () -> formats.allows(Feature.SQL))) {
-            throw unavailable("a member of the cluster runs an older version, without SQL");
+                .until(GatewayWaits.POLL, formats::isSupported)) {
+            throw unavailable("no leader has raised the cluster's format yet");
         }
     }
 

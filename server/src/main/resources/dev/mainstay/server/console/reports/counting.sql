@@ -1,4 +1,4 @@
--- A member that does not answer, or runs release 0.3, has no `since`.
+-- A member that does not answer has no `since`.
 SELECT name AS member, since
 FROM ha.members LEFT JOIN ha.index_scans ON member = name AND indexrelid IS NULL
 WHERE role <> 'announced'

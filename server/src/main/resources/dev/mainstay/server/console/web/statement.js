@@ -24,7 +24,6 @@ const TIMES = {
 function summary([{ datname, query }], rows) {
   const totals = rows.filter(({ calls }) => calls != null);
   const silent = names(rows.filter(({ calls }) => calls == null));
-  const old = names(totals.filter((row) => !row.has_details));
   const text = query ?? totals[0]?.beginning;
   return [
     el('p', { class: 'error' }, silent && `These nodes do not answer, so their calls are missing on this page: ${silent}.`),
@@ -42,7 +41,6 @@ function summary([{ datname, query }], rows) {
         ...TIMES,
         'Rows per call': (row) => number(row.rows / row.calls),
       }, 'No call has ended without an error yet.'),
-      old && note(`These nodes run an older release, and report only totals and the beginning of the text: ${old}.`),
     ],
   ];
 }

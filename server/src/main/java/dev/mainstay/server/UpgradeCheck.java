@@ -1,0 +1,94 @@
+package dev.mainstay.server;
+
+import dev.mainstay.consensus.CannotStartException;
+import dev.mainstay.consensus.Identity;
+import dev.mainstay.consensus.Member;
+import dev.mainstay.consensus.ratis.RaftFiles;
+import dev.mainstay.server.backup.StateImage;
+import dev.mainstay.server.cli.remote.ConnectionOptions;
+import dev.mainstay.server.cli.remote.NeighbourCheck;
+import dev.mainstay.server.cli.terminal.CommandFailure;
+import dev.mainstay.server.config.NodeConfig;
+import dev.mainstay.server.follow.FollowFile;
+import dev.mainstay.server.gateway.CascadingReplicas;
+import dev.mainstay.server.gateway.FormatGate;
+import dev.mainstay.server.gateway.StandbyAddresses;
+import dev.mainstay.server.group.StoreDirectory;
+import dev.mainstay.statemachine.Store;
+import dev.mainstay.statemachine.storage.StorageFailure;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.TreeSet;
+import org.slf4j.LoggerFactory;
+
+/// Keeps a node whose data have an old format from running beside nodes of old releases. The check
+/// only reads the data directory, so the old build can start there again after a refusal.
+record UpgradeCheck(NodeConfig config, Identity identity) {
+
+    /// Call this before anything opens the state or the log.
+    void beforeStart() throws IOException, CannotStartException {
+        if (identity.isNew() || StoreDirectory.diskId(config.directory()).isEmpty()) {
+            return;
+        }
+        var state = StoreDirectory.read(config.directory()).current();
+        try {
+            // A killed node may have the format only in its log.
+            if (FormatGate.isSupported(StateImage.setting(state, FormatGate.GROUP))
+                    || isLogged(FormatGate.text(FormatGate.OLDEST_FORMAT))) {
+                return;
+            }
+            try (var store = StateImage.openReadOnly(state)) {
+                askNeighbours(store, store.position().index() >= 0 || isLogged(FormatGate.MEMBER));
+            }
+        } catch (StorageFailure e) {
+            LoggerFactory.getLogger(UpgradeCheck.class).debug("the start deals with the state", e);
+        } catch (CommandFailure e) {
+            throw new CannotStartException(e.getMessage() + ". The data here are unchanged", e);
+        }
+    }
+
+    /// Fails if an old node has started after this node, and before the format was raised.
+    void whileRunning(Store store) throws IOException {
+        try {
+            if (FormatGate.inUse(store) < FormatGate.OLDEST_FORMAT) {
+                askNeighbours(store, store.position().index() >= 0);
+            }
+        } catch (CommandFailure e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    /// Searches the files as bytes, because the readers of the log would repair a torn end.
+    private boolean isLogged(String text) throws IOException {
+        try (var files = Files.list(identity.entryDirectory())) {
+            for (var file : files.filter(Files::isRegularFile).sorted().toList()) {
+                if (Files.readString(file, StandardCharsets.ISO_8859_1).contains(text)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private void askNeighbours(Store store, boolean hasData) throws IOException, CommandFailure {
+        long group = identity.group();
+        var members = new ArrayList<>(RaftFiles.members(identity));
+        members.addAll(new CascadingReplicas(group, () -> store).registered().members());
+        var addresses = new TreeSet<>(new StandbyAddresses(group).in(store));
+        var file = FollowFile.open(config.directory());
+        if (file != null) {
+            var following = file.get();
+            members.addAll(following.primary().members());
+            members.addAll(following.site().members());
+            if (!following.followsArchive()) {
+                addresses.addAll(following.sources());
+            }
+        }
+        members.removeIf(member -> member.id().equals(identity.member()));
+        members.stream().map(Member::grpcAddress).forEach(addresses::add);
+        NeighbourCheck.require(
+                ConnectionOptions.of(config.security(), null), group, addresses, hasData);
+    }
+}
