@@ -6,7 +6,7 @@
   <properties>
     <!-- Tests with this tag start real nodes; they run with -Dblackbox -->
     <blackbox.tests>blackbox</blackbox.tests>
-    <debezium.version>3.7.1.Final</debezium.version>
+    <debezium.version>3.8.0.Final</debezium.version>
   </properties>
   <dependencies>
     <dependency><groupId>dev.mainstay</groupId><artifactId>support</artifactId></dependency>

@@ -98,7 +98,7 @@ final class FileIngestion {
             journalBytes =
                     journal.append(new IngestJournal.Entry(number, family, keys, firstValueSum));
             storeNumber(batch);
-            options.setMoveFiles(true).setAllowBlockingFlush(false).setWriteGlobalSeqno(false);
+            options.setMoveFiles(true).setAllowBlockingFlush(false);
             database.rocks.ingestExternalFile(
                     database.handle(family), List.of(file.toString()), options);
             return true;
