@@ -1,7 +1,7 @@
 # Sourced by the tools of this directory: runs a class of the bench module.
 # Builds the module first if that has not been done, or its sources have changed.
 home=$(cd "$(dirname "$0")/.." && pwd)
-built=$home/bench/target/class.path
+built=$home/bench/target/unchecked/class.path
 
 build() {
     JAVA_HOME=$("$home/bin/java-home") || exit 1
@@ -9,7 +9,7 @@ build() {
     if [ ! -f "$built" ] || [ -n "$(find "$home"/pom.xml "$home"/{client,jepsen,bench}/{pom.xml,src/main} \
         -newer "$built" -print -quit)" ]; then
         echo "bench: building" >&2
-        (cd "$home" && mvn -q -B -pl bench -am -DskipTests -Dspotless.check.skip package) || exit 1
+        (cd "$home" && mvn -q -B -pl bench -am -DskipTests -Dunchecked package) || exit 1
         touch "$built"
     fi
 }
@@ -22,6 +22,6 @@ run() {
         -XX:+UseTransparentHugePages -Dio.netty.leakDetection.level=disabled \
         -Dio.netty.recycler.maxCapacityPerThread=0 --enable-native-access=ALL-UNNAMED \
         --sun-misc-unsafe-memory-access=allow -Dmainstay.home="$home" \
-        -cp "$home/bench/target/classes:$(cat "$built")" \
+        -cp "$home/bench/target/unchecked/classes:$(cat "$built")" \
         "dev.mainstay.bench.load.$class" "$@"
 }

@@ -16,7 +16,7 @@ defaults:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 150
     container:
       # This Debian has PostgreSQL 15 and etcd 3.4, with which the tests compare answers.
       image: debian:12
@@ -36,7 +36,7 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
-      - run: .ci/run
+      - run: .ci/run ${{ github.ref_type == 'tag' && '--release' || '' }}
 
   package:
     if: github.ref_type == 'tag'

@@ -222,6 +222,7 @@ class ArchivingTest implements RecoveryProgress {
 
     @Test
     @Tag("long")
+    @Tag("release")
     void anOutage_isReported_losesNothingWithinTheLimit_andBeyondItEndsInANewBaseBackup()
             throws Exception {
         var node = configure("n0");

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// during the test, and no wait reaches its own time limit.
 @Tag("long")
 @Tag("faults")
+@Tag("release")
 class ClusterWaitsTest {
 
     private static final String[] PATIENT = {

@@ -247,6 +247,7 @@ class SecondSiteTest implements RecoveryProgress {
 
     @Test
     @Tag("long")
+    @Tag("release")
     void aSwitch_completesTheArchive_andKeepsSlots_andALossyPromotionStopsThem() throws Exception {
         var a = primary(1).getFirst();
         var b = standby(a, 1).getFirst();
@@ -300,6 +301,7 @@ class SecondSiteTest implements RecoveryProgress {
 
     @Test
     @Tag("long")
+    @Tag("release")
     void anOldPrimary_thatReturns_takesNoWrite_andKeepsItsDivergedData() throws Exception {
         var a = primary(1).getFirst();
         var b = standby(a, 1).getFirst();

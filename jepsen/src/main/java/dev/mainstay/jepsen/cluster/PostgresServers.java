@@ -64,27 +64,19 @@ public final class PostgresServers implements AutoCloseable {
         }
     }
 
-    /// Finds PostgreSQL's server programs, which Debian and others install outside the `PATH`.
+    /// Finds the programs of PostgreSQL 15, which Debian and others install outside the `PATH`.
     /// `-Dpostgres.programs` names the folder of another version.
     public static Path programs() throws IOException {
         var chosen = System.getProperty("postgres.programs");
         if (chosen != null) {
             return Path.of(chosen);
         }
-        var found = new ArrayList<Path>();
-        for (var parent : List.of("/usr/lib/postgresql", "/usr/pgsql-15", "/usr/local/pgsql")) {
-            var folder = Path.of(parent);
-            if (Files.isDirectory(folder)) {
-                try (var files = Files.walk(folder, 3)) {
-                    files.filter(f -> f.endsWith("bin/initdb")).forEach(found::add);
-                }
-            }
+        var tools = Path.of(System.getProperty("mainstay.home", ""), "bin/testing/tools");
+        var found = ExternalCommand.run(List.of(tools.toString(), "postgres"), COMMAND);
+        if (!found.succeeded()) {
+            throw new IOException("PostgreSQL 15 is not installed; PG_BIN can name its programs");
         }
-        found.sort(null);
-        if (found.isEmpty()) {
-            throw new IOException("PostgreSQL is not installed (Debian: postgresql)");
-        }
-        return found.getLast().resolveSibling("");
+        return Path.of(found.out().strip());
     }
 
     private void startAll(String... settings) throws IOException {

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("blackbox")
 @Tag("long")
 @Tag("recovery")
+@Tag("release")
 class BackupTest {
 
     private static final Duration SOON = Duration.ofSeconds(60);

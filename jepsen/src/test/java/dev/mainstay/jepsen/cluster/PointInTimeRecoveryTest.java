@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
 @Tag("recovery")
+@Tag("release")
 class PointInTimeRecoveryTest {
     private static final int RESTORES = Integer.getInteger("archive.restores", 50);
     private static final int FAULTS = Integer.getInteger("archive.faults", 10);

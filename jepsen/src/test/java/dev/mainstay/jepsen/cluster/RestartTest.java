@@ -68,6 +68,7 @@ class RestartTest {
     }
 
     @Test
+    @Tag("release")
     void aNodeThatReturnsAlone_backsUpWhatItHadShown_orRefuses() throws IOException {
         found(2);
         killAll();

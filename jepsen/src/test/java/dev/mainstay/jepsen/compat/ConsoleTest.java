@@ -1,12 +1,11 @@
 package dev.mainstay.jepsen.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.mainstay.jepsen.cluster.ExternalCommand;
 import dev.mainstay.jepsen.cluster.MainstayCluster;
+import dev.mainstay.support.Needs;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Drives the console in headless Chromium against three nodes. The steps are in
 /// `src/test/node/console.js`, which leaves a screenshot of every page in `target/console`.
 @Tag("blackbox")
+@Needs({"node", "chromium"})
 class ConsoleTest {
 
     private static final Path NODE = Path.of("src", "test", "node");
@@ -28,14 +28,9 @@ class ConsoleTest {
     @Timeout(value = 6, unit = TimeUnit.MINUTES)
     void anOperator_seesFailuresAndBlockers_andActsOnThem(@TempDir Path archive)
             throws IOException {
-        assumeTrue(
-                Files.exists(NODE.resolve("node_modules/playwright-core")),
-                "run `npm ci` in jepsen/" + NODE);
         var browser =
                 ExternalCommand.run(
-                        List.of("sh", "-c", "command -v chromium || command -v chromium-browser"),
-                        Duration.ofMinutes(1));
-        assumeTrue(browser.exit() == 0, "Chromium is not installed");
+                        List.of("sh", "-c", "command -v chromium"), Duration.ofMinutes(1));
 
         try (var cluster = MainstayCluster.startCalm(3)) {
             var command =

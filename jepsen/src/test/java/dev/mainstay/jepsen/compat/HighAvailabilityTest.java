@@ -8,6 +8,7 @@ import dev.mainstay.jepsen.cluster.ExternalCommand;
 import dev.mainstay.jepsen.cluster.MainstayCluster;
 import dev.mainstay.jepsen.cluster.NodeStatus;
 import dev.mainstay.jepsen.cluster.PostgresServers;
+import dev.mainstay.support.Needs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("blackbox")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("clients")
+@Needs({"postgres", "haproxy"})
 class HighAvailabilityTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -160,6 +162,7 @@ class HighAvailabilityTest {
     }
 
     @Test
+    @Needs("check_postgres")
     void checkPostgres_isGreen_onLeaderAndFollower() {
         whoeverLeads(now -> {
             for (int node : List.of(now.leader, now.follower())) {
@@ -175,6 +178,7 @@ class HighAvailabilityTest {
     }
 
     @Test
+    @Needs("check_postgres")
     void checkPostgres_isRed_whileReplayIsPaused() {
         whoeverLeads(now -> {
             rows(now.follower(), "select pg_wal_replay_pause()");

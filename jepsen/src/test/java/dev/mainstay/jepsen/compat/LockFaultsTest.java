@@ -71,6 +71,7 @@ class LockFaultsTest {
 
     @ParameterizedTest
     @CsvSource({"true, false", "false, false", "true, true", "false, true"})
+    @Tag("release")
     void aHolderThatIsCutOff_endsBeforeAnotherSessionGetsItsLock(boolean leads, boolean refuses)
             throws Exception {
         int node = leads ? leader : follower;

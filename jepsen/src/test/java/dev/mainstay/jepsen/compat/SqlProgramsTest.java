@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.mainstay.jepsen.cluster.ExternalCommand;
 import dev.mainstay.jepsen.cluster.MainstayCluster;
 import dev.mainstay.jepsen.cluster.PostgresServers;
+import dev.mainstay.support.Needs;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// With `-Dsql.port=N` a server that runs already is asked.
 @Tag("blackbox")
 @Tag("clients")
+@Needs("postgres")
 class SqlProgramsTest {
 
     private static final Duration PATIENCE = Duration.ofMinutes(1);
@@ -125,10 +127,8 @@ class SqlProgramsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"pg", "knex"})
+    @Needs("node")
     void programsOfNode_printTheSame(String program) throws IOException {
-        assumeTrue(
-                Files.exists(NODE.resolve("node_modules").resolve(program)),
-                "run `npm ci` in jepsen/" + NODE);
         var expected = node(program, postgres.port(0));
 
         assertThat(expected.exit()).as(expected.err()).isZero();

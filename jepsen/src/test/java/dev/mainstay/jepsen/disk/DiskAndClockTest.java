@@ -3,6 +3,7 @@ package dev.mainstay.jepsen.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.jepsen.disk.EmulatedDevices.Names;
+import dev.mainstay.support.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Slow, full and failing disks and wrong clocks, as a JVM sees them.
 @Timeout(60)
+@Needs("cc")
 class DiskAndClockTest {
 
     private static final Duration ROUNDING = Duration.ofMillis(20);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.jepsen.disk.EmulatedDevices.Names;
+import dev.mainstay.support.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A process writes, the power goes: what is left?
 @Timeout(60)
+@Needs("cc")
 class PowerTest {
 
     private @TempDir Path folder;

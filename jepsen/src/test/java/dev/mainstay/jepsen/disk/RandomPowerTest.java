@@ -3,6 +3,7 @@ package dev.mainstay.jepsen.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.jepsen.disk.EmulatedDevices.Names;
+import dev.mainstay.support.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Any writes, syncs and renames: what is left is what a model of twenty lines says.
+@Needs("cc")
 class RandomPowerTest {
 
     private static final List<String> NAMES = List.of("a", "b", "c", "d");

@@ -1,18 +1,16 @@
 package dev.mainstay.jepsen.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.mainstay.jepsen.manual.ManualPage.RunCommand;
 import dev.mainstay.jepsen.manual.ManualPage.SaveFile;
+import dev.mainstay.support.Needs;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -22,6 +20,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("blackbox")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 @Tag("manual")
+@Needs({"postgres", "etcd", "haproxy", "pgbouncer", "psycopg2", "node", "curl"})
 class ManualCommandsTest {
 
     /// Pages whose commands for the local cluster start further nodes, which takes long.
@@ -35,16 +34,6 @@ class ManualCommandsTest {
                     "docs/replace-a-node.md",
                     "docs/second-site.md",
                     "docs/cascading-replicas.md");
-
-    private final List<String> skippedCommands = new ArrayList<>();
-
-    /// Runs after the test, so that a missing driver does not keep the other commands from running.
-    @AfterEach
-    void countAsSkipped_ifACommandDidNotRun() {
-        assumeTrue(
-                skippedCommands.isEmpty(),
-                "run `npm ci` in jepsen/src/test/node for " + skippedCommands);
-    }
 
     @Test
     void commandsForTheLocalCluster_workAsShown_andTheReferenceIsComplete() throws IOException {
@@ -101,7 +90,7 @@ class ManualCommandsTest {
         }
     }
 
-    private void follow(ReaderShell shell, List<String> pages, Predicate<String> isForHost)
+    private static void follow(ReaderShell shell, List<String> pages, Predicate<String> isForHost)
             throws IOException {
         for (var name : pages) {
             long began = System.nanoTime();
@@ -109,7 +98,7 @@ class ManualCommandsTest {
                 switch (step) {
                     case SaveFile file -> shell.save(file);
                     case RunCommand run -> {
-                        if (isForHost.test(run.host()) && isInstalled(run)) {
+                        if (isForHost.test(run.host())) {
                             shell.check(name, run);
                         }
                     }
@@ -117,15 +106,6 @@ class ManualCommandsTest {
             }
             System.out.printf("%s: %.1f s%n", name, (System.nanoTime() - began) / 1e9);
         }
-    }
-
-    private boolean isInstalled(RunCommand run) {
-        var driver = ManualPage.CHECKOUT.resolve("jepsen/src/test/node/node_modules/pg");
-        if (run.command().startsWith("node ") && !Files.exists(driver)) {
-            skippedCommands.add(run.command());
-            return false;
-        }
-        return true;
     }
 
     private static void checkSchemaHa(ReaderShell shell) throws IOException {

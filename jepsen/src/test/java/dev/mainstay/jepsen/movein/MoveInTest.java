@@ -110,6 +110,7 @@ class MoveInTest {
     }
 
     @Test
+    @Tag("release")
     void underPgbench_theBalancesAgree_andAClientOfBothSidesLosesNoWrite() throws Exception {
         var move = new Move("bank", "CREATE TABLE probe (id serial PRIMARY KEY)");
         var scale = System.getProperty("scale", "1");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.jepsen.cluster.MainstayCluster;
 import dev.mainstay.jepsen.cluster.PostgresServers;
+import dev.mainstay.support.Needs;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// One node subscribes to a PostgreSQL. Each test has a database of its own on both sides.
 @Tag("blackbox")
 @Tag("replication")
+@Needs("postgres")
 class SubscriptionTest {
     private static final String TABLES =
             """
@@ -145,6 +147,7 @@ class SubscriptionTest {
     @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"streaming = false", "streaming"})
+    @Tag("release")
     void uptoLsn_stopsBetweenTwoTransactions_andLosesNone(String options) {
         onBoth("create table t (k int primary key)");
         subscribe(options);

@@ -3,6 +3,7 @@ package dev.mainstay.server.release;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.support.Needs;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
@@ -62,6 +63,7 @@ class BuildTest {
     }
 
     @Test
+    @Needs("git")
     void buildInfo_tellsUncommittedChangesApart_andNeedsNoRepository(@TempDir Path folder)
             throws Exception {
         createCheckout(folder);

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Configures a [LocalArena]. The hooks that take a node's number are called again at each start of
@@ -29,8 +30,17 @@ public final class ArenaBuilder {
     private @Nullable Path home;
     private IntFunction<Map<String, String>> environment = _ -> Map.of();
     // Nodes live only for seconds, so the optimizing compiler would never pay off, and would use
-    // half of a small machine.
-    private IntFunction<List<String>> jvmOptions = _ -> List.of("-XX:TieredStopAtLevel=1");
+    // half of a small machine. MAINSTAY_JAVA_OPTS replaces this choice, even if it is empty.
+    private IntFunction<List<String>> jvmOptions =
+            _ ->
+                    Pattern.compile(" +")
+                            .splitAsStream(
+                                    System.getenv()
+                                            .getOrDefault(
+                                                    "MAINSTAY_JAVA_OPTS",
+                                                    "-XX:TieredStopAtLevel=1"))
+                            .filter(option -> !option.isEmpty())
+                            .toList();
     private @Nullable IntFunction<Path> dataDirectory;
     private Function<? super LocalArena, Optional<Disks>> disks = _ -> Optional.empty();
     private Function<? super LocalArena, Optional<Clocks>> clocks = _ -> Optional.empty();

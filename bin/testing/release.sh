@@ -1,0 +1,62 @@
+# The gate of a release: at most two hours on two cores, with fixed seeds and counts. Each part runs
+# the function release_NAME; NAME-X passes it the argument X.
+parts=(short torture-{leases,five,tiny} kills cases rolling rehearsal)
+
+# Prints the outside programs that a part needs. The gate skips nothing.
+release_tools() {
+  echo git cc postgres
+  case $1 in
+    short) short_tools blackbox ;;
+    cases) echo etcd locales ;;
+    rolling | rehearsal) echo curl objcopy ;;
+  esac
+}
+
+# Prints the folder that holds a file for each part that has passed on this commit. Fails if the
+# checkout differs from its commit.
+release_records() {
+  local commit
+  commit=$(git rev-parse HEAD) && [ -z "$(git status --porcelain)" ] && echo "target/release/$commit"
+}
+
+release() {
+  local count passed_before=$passed others_before=$((${#failed[@]} + ${#skipped[@]}))
+  if [ -s "$records/$1" ]; then
+    read -r count <"$records/$1"
+    passed=$((passed + count))
+    echo "$1 has passed on this commit before"
+    return
+  fi
+  # The nodes get the JVM options that users get.
+  local -x MAINSTAY_JAVA_OPTS=
+  [ "$1" = short ] || bin/mainstay --version || return 1
+  "release_${1%%-*}" "${1#*-}" || return 1
+  [ "$(release_records)" = "$records" ] || failed+=("the checkout changed while $1 ran")
+  if [ $((${#failed[@]} + ${#skipped[@]})) -eq "$others_before" ] && [ "$passed" -gt "$passed_before" ]; then
+    mkdir -p "$records" && echo $((passed - passed_before)) >"$records/$1"
+  fi
+}
+
+release_short() {
+  local step rc=0
+  for step in build modules blackbox checks; do "short_$step" || rc=1; done
+  check convicts stale-follower-read
+  return $rc
+}
+
+release_torture() {
+  case $1 in
+    leases) run_torture_with_leases 3 --time 300 --seed 1 ;;
+    five) run_torture --time 180 --seed 2 --nodes 5 ;;
+    tiny) MAINSTAY_JAVA_OPTS=-Dmainstay.thresholds=tiny run_torture --time 180 --seed 3 --cascading 1 ;;
+  esac
+}
+
+release_kills() { check bench/killloop sql --kills 20 --switchovers 5 --stops 5 --seed 1; }
+
+# The generators with fixed seeds, what searches have found, and the core of the other long tests.
+release_cases() { long_junit release -Darchive.seed=1 -Darchive.restores=5 -Darchive.faults=3; }
+
+release_rolling() { check bench/rolling --base-port "$(free_ports)"; }
+
+release_rehearsal() { check jepsen/rehearsal --minutes 10 --seed 1; }
