@@ -290,7 +290,7 @@ final class PgConnection implements Runnable {
         }
         new SessionStartup(session).begin(role, startup.parameters());
         session.context().log.connected();
-        var key = CancelKey.random(startup.takesLongKey() && sessions.allowsLongCancelKeys());
+        var key = CancelKey.random(startup.takesLongKey());
         port.remember(session.processId(), key);
         client.reportSettings(session);
         out.begin('K').putInt(session.processId()).put(key.bytes()).finish();

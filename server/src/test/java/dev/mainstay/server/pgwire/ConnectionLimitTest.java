@@ -5,24 +5,9 @@ import static dev.mainstay.server.pgwire.Clients.connect;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.mainstay.sql.txn.MemoryReplica;
 import org.junit.jupiter.api.Test;
 
 class ConnectionLimitTest {
-
-    @Test
-    void theLimits_cannotBeSet_whileAnOlderMemberWouldIgnoreThem() throws Exception {
-        var replica = new MemoryReplica();
-        try (var server = DevServer.open(0, replica);
-                var admin = connect(server)) {
-            replica.setFormat(3);
-
-            assertThat(answer(admin, "alter system set max_connections = 900"))
-                    .contains("cannot be used until the upgrade is finished");
-            assertThat(answer(admin, "select ha.alter_node('n1', 'max_connections', '900')"))
-                    .contains("cannot be used until the upgrade is finished");
-        }
-    }
 
     @Test
     void reservedConnections_areForTheMembersOfThePredefinedRole() throws Exception {

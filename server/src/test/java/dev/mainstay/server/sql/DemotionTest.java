@@ -87,19 +87,4 @@ class DemotionTest {
             }
         }
     }
-
-    @Test
-    void duringAnUpgrade_whatOlderNodesWouldMisread_cannotBeStored() throws SQLException {
-        first.setFormat(2);
-
-        assertThat(answer(session, "ALTER ROLE postgres SET ha.on_demote = route"))
-                .isEqualTo(
-                        "55000 ha.on_demote = route cannot be used until the upgrade is finished");
-        assertThat(answer(session, "ALTER ROLE postgres SET ha.on_demote = keep")).isEmpty();
-        assertThat(answer(session, "INSERT INTO t VALUES (1)")).isEmpty();
-
-        first.setFormat(3);
-
-        assertThat(answer(session, "ALTER ROLE postgres SET ha.on_demote = route")).isEmpty();
-    }
 }

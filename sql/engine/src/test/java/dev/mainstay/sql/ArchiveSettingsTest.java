@@ -56,7 +56,7 @@ class ArchiveSettingsTest {
     }
 
     @Test
-    void theArchive_isForSuperusers_forAllMembers_andForAFinishedUpgrade() {
+    void theArchive_isForSuperusers_andForAllMembers() {
         assertThat(ask("set ha.archive = 'file:///a'")).startsWith("! 55P02");
         assertThat(ask("alter role postgres set ha.archive = 'file:///a'")).startsWith("! 55P02");
         assertThat(ask("select ha.alter_node('n0', 'ha.archive', 'file:///a')"))
@@ -72,12 +72,5 @@ class ArchiveSettingsTest {
                         "select pg_create_restore_point('p')")) {
             assertThat(ask(statement)).startsWith("! 42501");
         }
-        ask("reset role");
-        replica.setFormat(3);
-        assertThat(client.ask(session, "alter system set ha.archive_verify_interval = 5"))
-                .contains("cannot be used until the upgrade is finished");
-        replica.setFormat(2);
-        assertThat(client.ask(session, "alter system set ha.archive = 'file:///a'"))
-                .contains("archiving cannot be used until the upgrade is finished");
     }
 }

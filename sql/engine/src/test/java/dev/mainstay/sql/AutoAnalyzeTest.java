@@ -192,15 +192,6 @@ class AutoAnalyzeTest {
     }
 
     @Test
-    void aMixedCluster_analyzesNothingByItself() {
-        first.setFormat(2);
-        leader.ask("create table t (i int); insert into t select generate_series(1, 100)");
-        assertThat(leader.round()).isEqualTo("-1|100|0|t");
-        leader.ask("analyze t");
-        assertThat(leader.round()).isEqualTo("100|0|0|t");
-    }
-
-    @Test
     void aCachedPlan_isReplaced_whenItsTableHasGrown() {
         leader.ask("create table t (id int primary key, v int); analyze t");
         var explain = "explain select * from t where v > 0";

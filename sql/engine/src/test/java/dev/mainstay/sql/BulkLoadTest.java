@@ -133,25 +133,4 @@ class BulkLoadTest {
         assertThat(ask("select array(table t), array(table u)"))
                 .contains("{5,7,7,9,10}|{5,6,1,NULL,8}");
     }
-
-    @Test
-    void untilFormatFour_aPrimaryKeyRewritesItsTable() {
-        replica.setFormat(3);
-        ask(LOAD);
-        long loaded = replica.ingests();
-
-        ask("alter table t add primary key (i)");
-
-        assertThat(replica.ingests()).isGreaterThan(loaded);
-    }
-
-    @Test
-    void untilTheUpgradeIsFinished_aLoadUsesTheOldCommands() {
-        replica.setFormat(2);
-
-        ask(LOAD + "; alter table t add primary key (k)");
-
-        assertThat(ask("select count(*), sum(i) from t")).contains("3000|4501500");
-        assertThat(replica.ingests()).isZero();
-    }
 }

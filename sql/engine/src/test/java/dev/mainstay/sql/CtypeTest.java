@@ -2,11 +2,11 @@ package dev.mainstay.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.sql.catalog.CtypeMark;
 import dev.mainstay.sql.script.Player;
 import dev.mainstay.sql.script.Script;
 import dev.mainstay.sql.script.Server;
 import dev.mainstay.sql.session.client.Login;
-import dev.mainstay.sql.txn.MemoryReplica;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -17,8 +17,7 @@ class CtypeTest {
     private static final String FOLDS =
             "select upper('é'), upper('é' collate \"C\"), current_setting('lc_ctype')";
 
-    private final MemoryReplica store = new MemoryReplica();
-    private final MemoryServer server = new MemoryServer(store.newTransactionManager());
+    private final MemoryServer server = new MemoryServer();
 
     @AfterEach
     void close() {
@@ -131,15 +130,14 @@ class CtypeTest {
 
     @Test
     void aDatabaseOfAnEarlierFormat_andItsCopy_keepUnicode_andShowIt() {
-        store.setFormat(3);
         run("postgres", "create database old template template0 locale 'C'");
+        new OldData(server).dropAll(CtypeMark.class);
         run(
                 "old",
                 """
                 create extension citext; create table t (k citext primary key, v text collate "C");
                 create unique index on t (lower(v)); insert into t values ('É', 'É')
                 """);
-        store.setFormat(4);
         run("postgres", "create database copy template old");
         run("postgres", "create database fresh locale 'C'");
 
@@ -161,17 +159,5 @@ class CtypeTest {
         assertThat(ask("fresh", FOLDS)).startsWith("é|é|C\n");
         assertThat(ask("postgres", "create database other template old locale 'C'"))
                 .contains("22023 new LC_CTYPE (C)");
-    }
-
-    @Test
-    void aFirstChangeFromBeforeTheNewFormat_fails_ifAnotherHasMarkedTheDatabase() {
-        store.setFormat(3);
-        try (var early = connect("postgres")) {
-            early.ask("begin; create table t (v text collate \"C\" check (v = upper(v)))");
-            store.setFormat(4);
-            run("postgres", "create table other ()");
-
-            assertThat(early.ask("commit")).contains("40001");
-        }
     }
 }

@@ -11,7 +11,6 @@ import dev.mainstay.sql.session.startup.SessionStartup;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.RetainedRanges;
 import dev.mainstay.sql.txn.TransactionManager;
-import dev.mainstay.statemachine.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -310,16 +309,6 @@ class DatabasesTest {
         ask(ann, "discard all");
 
         assertThat(ask(ann, "select session_user")).isEqualTo("ann");
-    }
-
-    @Test
-    void duringAnUpgrade_toolsFindOnlyTheFirstDatabase() {
-        var connectable = "select string_agg(datname, ' ') from pg_database where datallowconn";
-        replica.setFormat(2);
-        assertThat(ask(postgres, connectable)).isEqualTo("postgres");
-
-        replica.setFormat(Feature.NEWEST_FORMAT);
-        assertThat(ask(postgres, connectable)).isEqualTo("postgres template1");
     }
 
     @Test

@@ -285,21 +285,4 @@ class DecodingTest {
 
         assertThat(run("select slot_name from pg_replication_slots")).containsExactly("held", "s");
     }
-
-    @Test
-    void duringAnUpgrade_onlyPermanentPhysicalSlotsCanBeCreated() {
-        replica.setFormat(2);
-
-        assertThat(
-                        client.ask(
-                                session,
-                                "select pg_create_logical_replication_slot('a', 'pgoutput')"))
-                .startsWith("! 55000");
-        assertThat(
-                        client.ask(
-                                session,
-                                "select pg_create_physical_replication_slot('a', true, true)"))
-                .startsWith("! 55000");
-        run("select pg_create_physical_replication_slot('a', true)");
-    }
 }

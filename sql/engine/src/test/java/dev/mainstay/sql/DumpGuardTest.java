@@ -2,7 +2,6 @@ package dev.mainstay.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.sql.txn.MemoryReplica;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -22,8 +21,7 @@ class DumpGuardTest {
             "select string_agg(relname, ',' order by relname) from pg_index join pg_class c"
                     + " on c.oid = indexrelid where indisvalid and indexrelid >= 16384";
 
-    private final MemoryReplica replica = new MemoryReplica();
-    private final MemoryServer server = new MemoryServer(replica.newTransactionManager());
+    private final MemoryServer server = new MemoryServer();
 
     @AfterEach
     void close() {
@@ -149,7 +147,6 @@ class DumpGuardTest {
 
     @Test
     void anIndexWhoseRebuildFailedInFormat3_isDumped_butNoUnfinishedOne() {
-        replica.setFormat(3);
         var function = "create or replace function f(text) returns text immutable return ";
         ask(function + "$1; create table t (s text); insert into t values ('a'), ('A')");
         ask("create unique index kept on t (f(s))");
@@ -157,7 +154,8 @@ class DumpGuardTest {
         try (var dump = server.connect()) {
             assertThat(dump.ask("create unique index concurrently failed on t (lower(s))"))
                     .contains("23505");
-            replica.setFormat(4);
+            new OldData(server).changeIndexes(index -> index.withAwaitsReindex(false));
+            new OldData(server).dropEntryRecords();
             assertThat(dump.ask(VALID_INDEXES)).doesNotContain("kept");
             dump.ask("begin");
             dump.ask(TABLES);

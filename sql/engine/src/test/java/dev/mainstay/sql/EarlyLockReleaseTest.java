@@ -444,17 +444,6 @@ class EarlyLockReleaseTest {
     }
 
     @Test
-    void rowsAreKept_untilTheUpgradeIsFinished() {
-        replica.setFormat(3);
-        var held = queueCommit(ADD_100);
-        var answer = next.askAndWait("begin; " + ADD_1);
-        letCommit();
-
-        assertThat(held.join()).isEqualTo("COMMIT\n");
-        assertThat(answer.join()).endsWith("UPDATE 1\n");
-    }
-
-    @Test
     void earlyWriter_doesNotOvertakeAnotherWaiter() {
         var held = queueCommit(ADD_100);
         var locker = next.askAndWait("select n from hot where id = 1 for update");

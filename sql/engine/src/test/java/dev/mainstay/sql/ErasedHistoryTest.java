@@ -166,12 +166,10 @@ class ErasedHistoryTest {
     }
 
     @Test
-    void theCall_needsASuperuser_aCommittedChange_andAFinishedUpgrade() {
+    void theCall_needsASuperuser_andACommittedChange() {
         run("create role app");
         assertThat(ask("set role app; " + ERASE)).startsWith("! 42501");
         assertThat(ask("update people set name = ''; " + ERASE)).contains("! 25001");
         assertThat(ask("set transaction read only; " + ERASE)).startsWith("! 25006");
-        replica.setFormat(3);
-        assertThat(ask(ERASE)).startsWith("! 55000");
     }
 }

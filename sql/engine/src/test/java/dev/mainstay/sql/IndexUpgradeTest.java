@@ -7,7 +7,6 @@ import dev.mainstay.sql.maintenance.IndexUpgrade;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.TransactionManager;
-import dev.mainstay.statemachine.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -17,8 +16,7 @@ import org.junit.jupiter.api.Test;
 /// Indexes that were made before the upgrade to format 3, whose keys have version 0.
 class IndexUpgradeTest {
 
-    private final MemoryReplica replica = new MemoryReplica();
-    private final TransactionManager transactions = replica.newTransactionManager();
+    private final TransactionManager transactions = MemoryReplica.standalone();
     private final MemoryServer server = new MemoryServer(transactions);
     private final TextClient client = new TextClient();
     private final Session session = server.open(client);
@@ -34,10 +32,21 @@ class IndexUpgradeTest {
         return client.ask(session, text);
     }
 
+    /// Runs statements, and gives each new index keys of version 0 while it is still empty.
+    private void runInFormatTwo(String text) {
+        for (var statement : text.split(";", -1)) {
+            assertThat(ask(statement)).doesNotContain("!");
+            new OldData(server)
+                    .changeIndexes(index ->
+                            index.withParts(
+                                    index.parts().stream()
+                                            .map(part -> part.withKeyVersion(0))
+                                            .toList()));
+        }
+    }
+
     private void upgradeAfter(String text) {
-        replica.setFormat(2);
-        assertThat(ask(text + "; set enable_seqscan = off")).doesNotContain("!");
-        replica.setFormat(Feature.NEWEST_FORMAT);
+        runInFormatTwo(text + "; set enable_seqscan = off");
         upgrade.run(_ -> {});
         assertThat(upgrade.isNeeded()).isFalse();
     }
@@ -60,9 +69,8 @@ class IndexUpgradeTest {
     }
 
     @Test
-    void queries_areRight_beforeTheUpgradeIsFinished() {
-        replica.setFormat(2);
-        ask(
+    void queries_areRight_beforeTheIndexesAreRebuilt() {
+        runInFormatTwo(
                 "create table t (c char(3) primary key, a int[] unique, n int); create index on t"
                         + " (n); set enable_seqscan = off");
         ask(
@@ -85,9 +93,7 @@ class IndexUpgradeTest {
 
     @Test
     void aDatabase_isCopiedOnlyAfterItsUpgrade() {
-        replica.setFormat(2);
-        ask("create table t (c char(3) primary key)");
-        replica.setFormat(Feature.NEWEST_FORMAT);
+        runInFormatTwo("create table t (c char(3) primary key)");
 
         assertThat(ask("create database copy template postgres")).startsWith("! 55006");
         upgrade.run(_ -> {});
@@ -110,10 +116,8 @@ class IndexUpgradeTest {
 
     @Test
     void anIndexWithDuplicates_isInvalid_untilReindexSucceeds() {
-        replica.setFormat(2);
-        ask("create table t (id int, c bpchar unique)");
+        runInFormatTwo("create table t (id int, c bpchar unique)");
         ask("insert into t values (1, E'a \\n'), (2, E'a \\n ')");
-        replica.setFormat(Feature.NEWEST_FORMAT);
         var isValid = "select indisvalid from pg_index where indrelid = 't'::regclass";
 
         var restarted = new IndexUpgrade(transactions, server.sessions());

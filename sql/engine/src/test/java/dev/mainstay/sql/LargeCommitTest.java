@@ -130,14 +130,4 @@ class LargeCommitTest {
 
         assertThat(ask(SUMMARY)).isEqualTo("400|1|1");
     }
-
-    @Test
-    void format2_commitsWithoutIntents() {
-        replica.setFormat(2);
-
-        ask(UPDATE_ALL);
-
-        assertThat(replica.intentSets()).isEmpty();
-        assertThat(ask(SUMMARY)).isEqualTo("400|1|1");
-    }
 }

@@ -269,11 +269,12 @@ create trigger a before update on t for each row execute function veto()
     }
 
     @Test
-    void valuesStayInTheirRows_untilTheUpgradeIsFinished() {
-        replica.setFormat(2);
+    void aValueThatReleaseTwoKeptInItsRow_leavesItWithAnUpdate() {
+        int usual = replica.rowBytesMax();
+        replica.setRowBytesMax(Integer.MAX_VALUE);
         run("insert into t values (1, 0, repeat('a', 999))");
         assertThat(chunks()).isEmpty();
-        replica.setFormat(3);
+        replica.setRowBytesMax(usual);
         run("update t set n = 1");
         assertThat(chunks()).hasSize(4);
         assertThat(ask("select length(body) from t")).isEqualTo("999\n");

@@ -51,7 +51,7 @@ class MovingRowFairnessTest {
 
     /// Returns a session on a follower so distant that the row gets another key, unless it is
     /// locked, while any message about locks is on its way.
-    private Connection distantSession(int format, AtomicInteger moves) {
+    private Connection distantSession(AtomicInteger moves) {
         var first = new MemoryReplica();
         var leader = first.newTransactionManager();
         var writer = started(new MemoryServer(leader)).connect();
@@ -66,7 +66,6 @@ class MovingRowFairnessTest {
                     }
                 };
         var second = new MemoryReplica(first).standby();
-        second.setFormat(format);
         second.setWay(session -> delayed(leader.locks().openForeign(0, session), move));
         var session = started(new MemoryServer(second.newTransactionManager())).connect();
         run(session, "set ha.route = leader");
@@ -117,18 +116,9 @@ class MovingRowFairnessTest {
     void aStatement_catchesUpWithTheRow_howeverLateItsRequestsArrive(String sql, String answer) {
         var moves = new AtomicInteger();
 
-        assertThat(distantSession(4, moves).ask(sql)).contains(answer);
+        assertThat(distantSession(moves).ask(sql)).contains(answer);
 
         assertThat(moves.get()).isBetween(2, MOVES_MAX / 4);
-    }
-
-    @Test
-    void duringAnUpgrade_aStatementAsksForEachKey() {
-        var moves = new AtomicInteger();
-
-        assertThat(distantSession(3, moves).ask("update t set log = 'u'")).contains("UPDATE 1");
-
-        assertThat(moves).hasValue(MOVES_MAX);
     }
 
     /// Sends a statement, and returns once it waits or has ended.

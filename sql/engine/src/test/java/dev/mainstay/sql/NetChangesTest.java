@@ -45,11 +45,10 @@ class NetChangesTest {
 
     @BeforeEach
     void createSlot() {
-        replica.setFormat(3);
         run(
                 "create table t (id int primary key, u int unique, w int); create unique index on t"
                         + " (abs(w))");
-        run("select pg_create_logical_replication_slot('s', 'test_decoding')");
+        new OldData(server).createSlot("s", "test_decoding");
         run("set logical_decoding_work_mem = '64kB'");
     }
 
@@ -245,9 +244,7 @@ class NetChangesTest {
         run("select pg_drop_replication_slot('s')");
         run("insert into t values (1, 1, 1)");
         run("begin; alter table t alter u type bigint");
-        try (var other = server.open(client)) {
-            client.ask(other, "select pg_create_logical_replication_slot('s', 'test_decoding')");
-        }
+        new OldData(server).createSlot("s", "test_decoding");
         run("commit");
 
         assertThat(applyAndCompare()).hasSize(2).first().asString().contains("TRUNCATE");
@@ -258,7 +255,7 @@ class NetChangesTest {
         run("create table p (id int primary key, v text) partition by range (id)");
         run("create table p1 partition of p for values from (0) to (9); insert into p values (1)");
         run("create publication root for table p with (publish_via_partition_root)");
-        run("select pg_create_logical_replication_slot('o', 'pgoutput')");
+        new OldData(server).createSlot("o", "pgoutput");
         run("alter table p add a float default random()");
         run("insert into p values (2); alter table p add b float default random()");
         assertThat(
@@ -276,7 +273,6 @@ class NetChangesTest {
         run(twice.formatted(1));
         try (var other = server.open(client)) {
             client.ask(other, "begin; " + twice.formatted(2));
-            replica.setFormat(4);
             // This run gives up waiting for the open writer.
             changeLogs.runUpkeep();
             run(twice.formatted(3));

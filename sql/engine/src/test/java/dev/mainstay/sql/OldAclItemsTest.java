@@ -3,8 +3,8 @@ package dev.mainstay.sql;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.sql.catalog.RoleKey;
 import dev.mainstay.sql.session.Session;
-import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Oids;
@@ -15,16 +15,15 @@ import org.junit.jupiter.api.Test;
 
 /// Values of type `aclitem` that name their roles, as releases up to 0.3 store them.
 class OldAclItemsTest {
-    private final MemoryReplica replica = new MemoryReplica();
-    private final MemoryServer server = new MemoryServer(replica.newTransactionManager());
+    private final MemoryServer server = new MemoryServer();
     private final TextClient client = new TextClient();
     private final Session session = server.open(client);
 
     @BeforeEach
     void storeNames() {
-        replica.setFormat(3);
         ask("create role ann");
         ask("create role bob");
+        new OldData(server).dropAll(RoleKey.class);
         ask("create table t (a aclitem default 'ann=w/bob')");
         ask("insert into t values ('ann=r/bob')");
         ask("alter table t add b aclitem[] default '{bob=d/ann}'");
@@ -41,18 +40,17 @@ class OldAclItemsTest {
     }
 
     @Test
-    void valuesHoldNames_untilTheUpgradeIsFinished() {
+    void aName_thatNoRoleHadAtTheUpgrade_stays() {
         assertThat(ask("alter role ann rename to anna")).isEqualTo("ALTER ROLE");
         assertThat(ask("drop role bob")).isEqualTo("DROP ROLE");
+        new OldData(server).dropAll(RoleKey.class);
         assertThat(ask("table t")).isEqualTo("ann=r/bob|{bob=d/ann}");
-        replica.setFormat(4);
         assertThat(ask("insert into t default values returning *"))
                 .isEqualTo("ann=w/bob|{bob=d/ann}");
     }
 
     @Test
     void oldValues_followTheirRoles_afterTheUpgrade() {
-        replica.setFormat(4);
         ask("alter role ann rename to other");
         ask("alter role bob rename to ann");
         ask("alter role other rename to bob");
@@ -64,7 +62,6 @@ class OldAclItemsTest {
 
     @Test
     void anOldValue_showsTheOidOfADroppedRole() {
-        replica.setFormat(4);
         var oid = ask("select 'ann'::regrole::oid");
         ask("drop role ann");
         ask("create role ann");

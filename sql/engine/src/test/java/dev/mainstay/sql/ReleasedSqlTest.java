@@ -3,7 +3,6 @@ package dev.mainstay.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.sql.session.Session;
-import dev.mainstay.sql.txn.MemoryReplica;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -19,8 +18,7 @@ class ReleasedSqlTest {
     private static final String SMALLEST =
             "-178956970 years -8 mons -2147483648 days -2562047788:00:54.775808";
 
-    private final MemoryReplica replica = new MemoryReplica();
-    private final MemoryServer server = new MemoryServer(replica.newTransactionManager());
+    private final MemoryServer server = new MemoryServer();
     private final TextClient client = new TextClient();
     private final Session session = server.open(client);
 
@@ -46,7 +44,6 @@ class ReleasedSqlTest {
 
     @Test
     void theExtremeIntervals_stayFinite_inRowsKeysAndDefinitions() {
-        replica.setFormat(3);
         run(
                 """
                 create type spans as range (subtype = interval); create domain span as interval;
@@ -54,7 +51,6 @@ class ReleasedSqlTest {
                 insert into t (v) values ('MAX'), ('MIN'); alter table t add old interval default 'MIN';
                 create view extremes as select interval 'MAX' as high, interval 'MIN' as low
                 """);
-        replica.setFormat(4);
         run(
                 """
                 insert into t (v) values ('infinity'), ('-infinity'); create index on t (w) include (old);

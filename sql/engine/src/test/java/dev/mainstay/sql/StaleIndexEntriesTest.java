@@ -7,7 +7,6 @@ import dev.mainstay.sql.maintenance.IndexUpgrade;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.TransactionManager;
-import dev.mainstay.statemachine.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -21,9 +20,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Expression and partial indexes of format 3, which have no records and may hold stale entries.
 class StaleIndexEntriesTest {
 
-    private final MemoryReplica replica = new MemoryReplica();
-    private final TransactionManager transactions = replica.newTransactionManager();
+    private final TransactionManager transactions = MemoryReplica.standalone();
     private final MemoryServer server = new MemoryServer(transactions);
+    private final OldData old = new OldData(server);
     private final TextClient client = new TextClient();
     private final Session session = server.open(client);
     private final IndexUpgrade upgrade = new IndexUpgrade(transactions, server.sessions());
@@ -48,7 +47,6 @@ class StaleIndexEntriesTest {
     }
 
     private List<String> upgrade() {
-        replica.setFormat(Feature.NEWEST_FORMAT);
         var report = new ArrayList<String>();
         assertThat(upgrade.isNeeded()).isTrue();
         upgrade.run(report::add);
@@ -58,7 +56,6 @@ class StaleIndexEntriesTest {
 
     /// Runs an upgrade that fails with these words, and returns what it has reported.
     private List<String> failingUpgrade(IndexUpgrade leader, String... words) {
-        replica.setFormat(Feature.NEWEST_FORMAT);
         var report = new ArrayList<String>();
         assertThat(leader.isNeeded()).isTrue();
         assertThatThrownBy(() -> leader.run(report::add))
@@ -78,7 +75,6 @@ class StaleIndexEntriesTest {
     /// Row 1 is deleted, row 2 has another tenant and row 3 another time, and their entries stay.
     @BeforeEach
     void leaveStaleEntries() {
-        replica.setFormat(3);
         run(
                 """
                 create function day_of(timestamptz) returns date immutable language plpgsql
@@ -91,6 +87,7 @@ class StaleIndexEntriesTest {
                 set timezone = 'UTC'; set enable_seqscan = off;
                 insert into t select g, g, '2024-01-01 23:30Z' from generate_series(1, 5) g
                 """);
+        old.dropEntryRecords();
         run(
                 """
                 set timezone = 'Europe/Berlin'; delete from t where id = 1;
@@ -161,11 +158,7 @@ class StaleIndexEntriesTest {
 
     @Test
     void amcheck_findsTheEntries_andTheUpgradeRemovesThem_inEveryDatabase() {
-        assertThat(ask("create extension amcheck")).startsWith("! 55000");
-        assertThat(ask("create extension ltree")).startsWith("! 55000");
-        assertThat(ask("create extension fuzzystrmatch")).startsWith("! 55000");
         run("create database copy template postgres");
-        replica.setFormat(Feature.NEWEST_FORMAT);
         run("create extension amcheck");
         assertThat(ask("select bt_index_check('by_day')")).startsWith("! XX002");
         assertThat(ask("select bt_index_check('first_day')")).startsWith("! XX002");
@@ -187,6 +180,7 @@ class StaleIndexEntriesTest {
                 create table stay (a int, b int, exclude using gist (int4range(a, b) with &&));
                 insert into stay values (1, 5)
                 """);
+        old.dropEntryRecords();
         assertThat(upgrade()).hasSize(3).allMatch(line -> line.contains("has been rebuilt"));
         assertThat(ask("insert into stay values (4, 6)")).startsWith("! 23P01");
         assertThat(ask("reindex index concurrently stay_int4range_excl")).startsWith("! 0A000");
@@ -208,6 +202,7 @@ class StaleIndexEntriesTest {
                 constraint.equals("unique")
                         ? "create unique index one on d (day_of(at))"
                         : "alter table d add constraint one " + constraint);
+        old.dropEntryRecords();
         insertHiddenDuplicates("d");
         String[] words = {
             "index public.one of database postgres may lack rows", "\"one\": Key (", "2030-01-01"
@@ -228,6 +223,7 @@ class StaleIndexEntriesTest {
     @Test
     void eachFailedIndex_isNamed_untilItIsDropped() {
         run("create table d (id int, at timestamptz); create unique index one on d (day_of(at))");
+        old.dropEntryRecords();
         insertHiddenDuplicates("d");
         run("create database copy template postgres");
         failingUpgrade(upgrade, "2 indexes", "one of database postgres", "one of database copy");
@@ -246,6 +242,7 @@ class StaleIndexEntriesTest {
                 create table d (id int primary key, n int, exclude (abs(n) with =));
                 insert into d select g, g from generate_series(1, 2000) g
                 """);
+        old.dropEntryRecords();
         var rotate =
                 """
                 update d set n = n + 5000 where id in (1999, 2000);
@@ -274,8 +271,8 @@ class StaleIndexEntriesTest {
     @Test
     void aWriter_findsItsConflictInTheCopy_whileAConstraintIsRebuilt() {
         run("create table d (id int, at timestamptz, constraint one exclude (day_of(at) with =))");
+        old.dropEntryRecords();
         insertHiddenDuplicates("d");
-        replica.setFormat(Feature.NEWEST_FORMAT);
         assertThat(ask("reindex index concurrently one")).startsWith("! 23P01");
 
         run("delete from d where id = 1");
@@ -294,6 +291,7 @@ class StaleIndexEntriesTest {
                 create index checks on t (checked(id)); insert into banned values (4), (5)
                 """
                         .formatted(code));
+        old.dropEntryRecords();
         failingUpgrade(upgrade, "index public.checks of database postgres may lack rows", code);
 
         assertThat(ask("update t set id = 6 where id = 4")).isEqualTo("UPDATE 1\n");
@@ -309,7 +307,7 @@ class StaleIndexEntriesTest {
                     as 'begin return $1 / (select n from public.divisor); end';
                 create index parts on t (part(id))
                 """);
-        replica.setFormat(Feature.NEWEST_FORMAT);
+        old.dropEntryRecords();
         try (var other = server.open(client)) {
             client.ask(other, "begin; lock divisor");
             run("set lock_timeout = 1");
@@ -326,6 +324,7 @@ class StaleIndexEntriesTest {
                     as 'begin return $1 / (select n from public.divisor); end';
                 create index parts on t (tenant, part(id)); update divisor set n = 0
                 """);
+        old.dropEntryRecords();
         failingUpgrade(upgrade, "index public.parts of database postgres may lack rows");
         assertThat(values("select count(*) from pg_index where not indisvalid")).isEqualTo("0");
         assertThat(ask("delete from t where id = 4")).isEqualTo("DELETE 1\n");
@@ -334,7 +333,6 @@ class StaleIndexEntriesTest {
 
     @Test
     void theCopyOfAnInterruptedRebuild_isDropped() {
-        replica.setFormat(Feature.NEWEST_FORMAT);
         try (var writer = server.open(client)) {
             client.ask(writer, "begin; delete from t where id = 5");
             run("set lock_timeout = 1");
@@ -359,12 +357,11 @@ class StaleIndexEntriesTest {
 
     @Test
     void indexWithInclude_ofFormat3_storesItsValuesOnlyAfterReindex() {
-        replica.setFormat(3);
         run(
                 "create table covered (k int, v text); create index covering on covered (k) include"
                         + " (v)");
+        old.changeIndexes(index -> index.withStoredFrom(0));
         run("insert into covered values (1, 'old'); set enable_seqscan = off");
-        replica.setFormat(Feature.NEWEST_FORMAT);
         var query = "select v from covered where k = 1";
         run("update covered set v = 'new'");
         assertThat(ask("explain " + query)).contains("Index Scan");

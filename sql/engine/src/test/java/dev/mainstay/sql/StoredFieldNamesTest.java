@@ -3,7 +3,6 @@ package dev.mainstay.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.sql.session.Session;
-import dev.mainstay.sql.txn.MemoryReplica;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -12,8 +11,7 @@ import org.junit.jupiter.api.Test;
 class StoredFieldNamesTest {
     private static final String VIEW = "view v as select to_json(s) from (select 1 id, 2 id) s";
 
-    private final MemoryReplica replica = new MemoryReplica();
-    private final MemoryServer server = new MemoryServer(replica.newTransactionManager());
+    private final MemoryServer server = new MemoryServer();
     private final TextClient client = new TextClient();
     private final Session session = server.open(client);
 
@@ -28,11 +26,9 @@ class StoredFieldNamesTest {
     }
 
     @Test
-    void aView_isStoredAsReleaseThreeReadsIt_untilTheUpgradeIsFinished() {
-        replica.setFormat(3);
-        ask("create " + VIEW);
+    void aViewOfReleaseThree_keepsItsAliases_untilItIsReplaced() {
+        ask("create view v as select to_json(s) from (select 1 id, 2 id) s(id, id_1)");
         assertThat(ask("table v")).isEqualTo("{\"id\":1,\"id_1\":2}");
-        replica.setFormat(4);
         ask("create or replace " + VIEW);
         assertThat(ask("table v")).isEqualTo("{\"id\":1,\"id\":2}");
     }

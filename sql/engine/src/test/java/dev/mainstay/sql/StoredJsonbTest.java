@@ -22,10 +22,6 @@ class StoredJsonbTest {
     private final TextClient client = new TextClient();
     private final Session session = server.open(client);
 
-    StoredJsonbTest() {
-        replica.setFormat(3);
-    }
-
     @AfterEach
     void close() {
         session.close();
@@ -56,7 +52,7 @@ class StoredJsonbTest {
     }
 
     @Test
-    void theBinaryForm_isWrittenOnlyAfterTheUpgrade() {
+    void newRowsGetTheBinaryForm_andOldOnesWithARewrite() {
         run(
                 """
                 create domain document as jsonb; create type pair as (a int, b document);
@@ -70,13 +66,13 @@ class StoredJsonbTest {
                 from (select '{"key": true}'::jsonb j order by random()) s
                 """;
         run(insert);
+        new OldData(server).storeJsonbAsText("t");
         int before = stored("\"key\": true");
         assertThat(before).isEqualTo(5);
-        assertThat(stored("key\u0004")).isZero();
-        replica.setFormat(4);
+        int binary = stored("key\u0004");
         run(insert);
         assertThat(stored("\"key\": true")).isEqualTo(before);
-        assertThat(stored("key\u0004")).isGreaterThanOrEqualTo(5);
+        assertThat(stored("key\u0004")).isGreaterThanOrEqualTo(binary + 5);
         assertThat(ask("select count(*), count(distinct t), count(distinct t::text) from t"))
                 .isEqualTo("2|1|1\n");
         // The manual recommends this statement to convert a table.
@@ -98,8 +94,8 @@ class StoredJsonbTest {
                 create table p (doc jsonb) partition by list (doc);
                 create table p1 partition of p for values in ('{"a": [1.0]}')
                 """);
+        List.of("t", "v").forEach(new OldData(server)::storeJsonbAsText);
         var version = run("select xmin from v");
-        replica.setFormat(4);
         run("create table u as select * from t");
         assertThat(ask("insert into t select 2, doc from u")).contains("23505");
         assertThat(ask("update t set doc = (select doc from u)")).isEqualTo("UPDATE 0\n");
@@ -123,7 +119,7 @@ class StoredJsonbTest {
         run("insert into texts values " + String.join(",", rows));
         run("create view parsed as select id, t::jsonb j from texts");
         run("create table as_text as table parsed");
-        replica.setFormat(4);
+        new OldData(server).storeJsonbAsText("as_text");
         run("create table as_binary as table parsed");
         for (var expression :
                 List.of(

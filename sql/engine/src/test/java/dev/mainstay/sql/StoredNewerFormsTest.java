@@ -3,17 +3,15 @@ package dev.mainstay.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.sql.session.Session;
-import dev.mainstay.sql.txn.MemoryReplica;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// Stored SQL that release 0.3 could not read waits for the end of an upgrade.
+/// Stored SQL with forms that PostgreSQL 15 lacks.
 class StoredNewerFormsTest {
     private static final String BODY = "create or replace procedure p() begin atomic %s; end";
 
-    private final MemoryReplica replica = new MemoryReplica();
-    private final MemoryServer server = new MemoryServer(replica.newTransactionManager());
+    private final MemoryServer server = new MemoryServer();
     private final TextClient client = new TextClient();
     private final Session session = server.open(client);
 
@@ -28,7 +26,7 @@ class StoredNewerFormsTest {
     }
 
     @Test
-    void aNewerForm_isStoredOnlyAfterTheUpgrade() {
+    void aNewerForm_canBeStored() {
         var merge = "merge into t using (select 1) on true when ";
         var definitions =
                 List.of(
@@ -53,15 +51,12 @@ class StoredNewerFormsTest {
                         BODY.formatted("delete from t returning old.k"),
                         BODY.formatted(merge + "not matched by source then delete"),
                         BODY.formatted(merge + "matched then delete returning k"));
-        replica.setFormat(3);
         ask("create table t (k int, u uuid, span interval, paths jsonpath[])");
-        assertThat(definitions).allSatisfy(sql -> assertThat(ask(sql)).startsWith("! 55000"));
-        replica.setFormat(4);
         assertThat(definitions).allSatisfy(sql -> assertThat(ask(sql)).doesNotStartWith("!"));
     }
 
     @Test
-    void aNewerConstraint_isStoredOnlyAfterTheUpgrade() {
+    void aNewerConstraint_canBeStored() {
         var definitions =
                 List.of(
                         "alter table t add unique (k, r without overlaps)",
@@ -70,18 +65,14 @@ class StoredNewerFormsTest {
                         "alter table p add exclude (k with =)",
                         "alter table p add foreign key (k) references t not valid",
                         BODY.formatted("merge into v using t on true when matched then delete"));
-        replica.setFormat(3);
         ask("create extension btree_gist");
         ask("create table t (k int primary key constraint own references t, r int4range)");
         ask("create table p (k int) partition by list (k); create view v as table t");
-        assertThat(definitions).allSatisfy(sql -> assertThat(ask(sql)).startsWith("! 55000"));
-        replica.setFormat(4);
         assertThat(definitions).allSatisfy(sql -> assertThat(ask(sql)).doesNotStartWith("!"));
     }
 
     @Test
-    void whatIsStoredInAnOlderForm_needsNoUpgrade() {
-        replica.setFormat(3);
+    void aUsersName_winsOverANewerForm() {
         ask("create function uuidv7() returns int return 7");
         ask("create view v as select uuidv7(), * from (select 0x10 as system_user)");
         assertThat(ask("table v")).isEqualTo("7|16");

@@ -62,9 +62,9 @@ public final class GatewayStore implements ReplicatedStore {
         this.formats = formats;
         this.link = link;
         waits = new GatewayWaits(gateway, timeout);
-        views = new ReadViews(gateway, formats, link, waits);
+        views = new ReadViews(gateway, link, waits);
         standbyWait = new StandbyWait(gateway, link);
-        recovery = new LockRecovery(gateway, formats, link, this::hasLeader);
+        recovery = new LockRecovery(gateway, link, this::hasLeader);
         lockSupport = new GatewayLockSupport(gateway, waits);
         pacing = new BulkPacing(gateway, link, timeout);
         intents = new IntentCommands(gateway, pacing::await, timeout);

@@ -1,9 +1,7 @@
 package dev.mainstay.server.sql.commit;
 
-import dev.mainstay.server.gateway.FormatGate;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.sql.remote.LeaderLink;
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
@@ -22,7 +20,6 @@ final class LeasedReads {
     private static final Duration GATEWAY_INTERVAL = Duration.ofMillis(100);
 
     private final Gateway gateway;
-    private final FormatGate formats;
     private final LeaderLink link;
     private final GatewayWaits waits;
     private final Semaphore requests = new Semaphore(REQUESTS_MAX);
@@ -30,9 +27,8 @@ final class LeasedReads {
     /// Volatile: written by any reader.
     private volatile Deadline nextThroughGateway = Deadline.now();
 
-    LeasedReads(Gateway gateway, FormatGate formats, LeaderLink link, GatewayWaits waits) {
+    LeasedReads(Gateway gateway, LeaderLink link, GatewayWaits waits) {
         this.gateway = gateway;
-        this.formats = formats;
         this.link = link;
         this.waits = waits;
     }
@@ -56,10 +52,7 @@ final class LeasedReads {
         var id = status.leader();
         var leader =
                 id == null || status.isLeader() ? null : gateway.membership().find(id).orElse(null);
-        if (leader == null
-                || gateway.isReadOnly()
-                || !formats.allows(Feature.COMBINED_LOCK_REQUESTS)
-                || !requests.tryAcquire()) {
+        if (leader == null || gateway.isReadOnly() || !requests.tryAcquire()) {
             return -1;
         }
         try {

@@ -2,7 +2,6 @@ package dev.mainstay.server.sql.commit;
 
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
-import dev.mainstay.server.gateway.FormatGate;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Readiness;
 import dev.mainstay.server.gateway.WakeUp;
@@ -12,7 +11,6 @@ import dev.mainstay.sql.txn.lock.LockLease;
 import dev.mainstay.sql.txn.lock.LockOwner.LostException;
 import dev.mainstay.sql.txn.lock.PastGrants;
 import dev.mainstay.sql.txn.store.LockPeers;
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.support.Deadline;
 import java.time.Duration;
@@ -55,7 +53,6 @@ final class LockRecovery implements LockPeers {
     private static final Duration POLL = Duration.ofMillis(50);
 
     private final Gateway gateway;
-    private final FormatGate formats;
     private final LeaderLink link;
     private final BooleanSupplier hearsLeader;
 
@@ -74,9 +71,7 @@ final class LockRecovery implements LockPeers {
     /// Volatile: written by any reclaim.
     private volatile long unknownTerm;
 
-    LockRecovery(
-            Gateway gateway, FormatGate formats, LeaderLink link, BooleanSupplier hearsLeader) {
-        this.formats = formats;
+    LockRecovery(Gateway gateway, LeaderLink link, BooleanSupplier hearsLeader) {
         this.gateway = gateway;
         this.link = link;
         this.hearsLeader = hearsLeader;
@@ -92,7 +87,6 @@ final class LockRecovery implements LockPeers {
                 now.leader(),
                 now.term(),
                 gateway.store().position().revision(),
-                formats::allows,
                 hearsLeader.getAsBoolean(),
                 gateway.conditions().isSlow(now.self()));
     }
@@ -136,11 +130,9 @@ final class LockRecovery implements LockPeers {
     /// Returns the members that can reclaim locks from this node.
     private List<Member> others() {
         var self = gateway.status().self();
-        return formats.allows(Feature.LOCK_TERMS)
-                ? gateway.membership().members().stream()
-                        .filter(one -> !one.id().equals(self))
-                        .toList()
-                : List.of();
+        return gateway.membership().members().stream()
+                .filter(one -> !one.id().equals(self))
+                .toList();
     }
 
     private void forOthers(Consumer<Member> work) {
@@ -295,8 +287,6 @@ final class LockRecovery implements LockPeers {
     List<Integer> blockers(int session) {
         var id = gateway.status().leader();
         var leader = id == null ? null : gateway.membership().find(id).orElse(null);
-        return leader == null || !formats.allows(Feature.LOCK_TERMS)
-                ? List.of()
-                : link.blockers(leader, session);
+        return leader == null ? List.of() : link.blockers(leader, session);
     }
 }

@@ -1,7 +1,6 @@
 package dev.mainstay.server.sql.commit;
 
 import dev.mainstay.consensus.Member;
-import dev.mainstay.server.gateway.FormatGate;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.sql.remote.LeaderLink;
 import dev.mainstay.sql.error.SqlErrors;
@@ -33,8 +32,8 @@ final class ReadViews {
     /// The newest LSN that was read from the leader. Later reads must not see an older state.
     private final AtomicLong newestLsnRead = new AtomicLong();
 
-    ReadViews(Gateway gateway, FormatGate formats, LeaderLink link, GatewayWaits waits) {
-        leased = new LeasedReads(gateway, formats, link, waits);
+    ReadViews(Gateway gateway, LeaderLink link, GatewayWaits waits) {
+        leased = new LeasedReads(gateway, link, waits);
         this.gateway = gateway;
         this.link = link;
         this.waits = waits;

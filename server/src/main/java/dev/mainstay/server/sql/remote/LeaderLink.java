@@ -6,7 +6,6 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.txn.lock.LockLease;
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.sql.txn.lock.LockOwner.LostException;
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.support.Deadline;
@@ -18,7 +17,6 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -43,8 +41,7 @@ public final class LeaderLink implements AutoCloseable {
     private final Map<MemberId, LinkStream> others = new HashMap<>();
 
     /// Guarded by `this`, like the next field.
-    private Supplier<NodeStatus> status =
-            () -> new NodeStatus("", null, 0, 0, _ -> false, false, false);
+    private Supplier<NodeStatus> status = () -> new NodeStatus("", null, 0, 0, false, false);
 
     private Deadline nextRenewal = Deadline.now();
 
@@ -52,7 +49,6 @@ public final class LeaderLink implements AutoCloseable {
     ///
     /// @param leader null while none is known
     /// @param revision the newest that this node has applied
-    /// @param features tests whether the cluster allows a feature
     /// @param hearsLeader whether Raft has lately heard from the leader
     /// @param isSlow whether this node is clearly slower than a majority
     public record NodeStatus(
@@ -60,13 +56,8 @@ public final class LeaderLink implements AutoCloseable {
             @Nullable MemberId leader,
             long term,
             long revision,
-            Predicate<Feature> features,
             boolean hearsLeader,
-            boolean isSlow) {
-        boolean hasLockTerms() {
-            return features.test(Feature.LOCK_TERMS);
-        }
-    }
+            boolean isSlow) {}
 
     public LeaderLink(long group, Function<Member, Channel> channels, Executor eventLoop) {
         this.group = group;
@@ -95,7 +86,7 @@ public final class LeaderLink implements AutoCloseable {
             return;
         }
         current.keepConnected();
-        if (now.hasLockTerms() && nextRenewal.hasPassed()) {
+        if (nextRenewal.hasPassed()) {
             nextRenewal = Deadline.in(LockLease.RENEWAL);
             current.lease().beginInterval(now);
             current.cache.giveBackIdle();
@@ -110,7 +101,7 @@ public final class LeaderLink implements AutoCloseable {
     }
 
     /// Asks the leader for an index that covers every commit acknowledged so far. Returns -1 if it
-    /// gives none in time. Needs `Feature.COMBINED_LOCK_REQUESTS`.
+    /// gives none in time.
     public long readIndex(Member leader) {
         try {
             var answer = streamToLeader(leader).callAsync(LinkProtocol.Op.READ_INDEX, _ -> {}, 0);

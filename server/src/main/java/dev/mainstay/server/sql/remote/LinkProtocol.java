@@ -1,7 +1,6 @@
 package dev.mainstay.server.sql.remote;
 
 import dev.mainstay.sql.txn.lock.LockOwner.Tenure;
-import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.RowPosition;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.ByteSink;
@@ -29,13 +28,6 @@ final class LinkProtocol {
     /// The approximate size limit of the list of locks in one message.
     private static final int PIECE_BYTES = Thresholds.of(256 << 10, 32);
 
-    /// The strongest row mode that [Op#TAKE] can express. It also stands for the next stronger
-    /// mode.
-    private static final int FOR_UPDATE = 4;
-
-    private static final int FOR_NO_KEY_UPDATE = 3;
-    private static final int REWRITE = 6;
-
     static final String SERVICE = "mainstay.peer.Route";
 
     static final MethodDescriptor<byte[], byte[]> OPEN =
@@ -47,16 +39,15 @@ final class LinkProtocol {
                     .build();
 
     /// The kind of a request. Members may run different builds, so a letter never changes its
-    /// meaning.
+    /// meaning. The letters `t` and `o` are retired.
     enum Op {
         /// The first message of a stream: the group's number.
         HELLO('h'),
-        TAKE('t'),
+        TAKE('x'),
         GUARD('g'),
         /// Sets the id under which the transaction commits, if it differs from the transaction's
         /// number.
         COMMIT_UNDER('u'),
-        HAND_OVER('o'),
         CANCEL('c'),
         RESUME('a'),
         RELEASE('r'),
@@ -68,14 +59,10 @@ final class LinkProtocol {
         /// Carries a `MemberRequest` to any member.
         SESSIONS('s'),
 
-        // The following requests need `Feature.LOCK_TERMS`.
-
         /// Renews the lease under which the sender holds its locks.
         LEASE('b'),
         /// The first message of a lock owner: its term and its session.
         OPEN('e'),
-        /// Like TAKE, with the row modes that older builds do not distinguish.
-        TAKE_EXACT('x'),
         REDUCE('d'),
         RECLAIM('k'),
         DETACH('q'),
@@ -84,13 +71,11 @@ final class LinkProtocol {
         /// Carries one of the [RecoveryRequests].
         RECOVER('y'),
 
-        /// Sets an owner's `deadlock_timeout`. Needs `Feature.DEADLOCK_TIMEOUTS`.
+        /// Sets an owner's `deadlock_timeout`.
         DEADLOCK_TIMEOUT('m'),
 
-        /// Locks a row under whichever key it has by then. Needs `Feature.FOLLOWING_LOCKS`.
+        /// Locks a row under whichever key it has by then.
         TAKE_FOLLOWING('f'),
-
-        // The following requests need `Feature.COMBINED_LOCK_REQUESTS`.
 
         /// Asks for a weak table lock that the sender's [LockCache] may keep.
         CACHE('C'),
@@ -160,21 +145,6 @@ final class LinkProtocol {
     static RowPosition rowPosition(ByteSource in) {
         long revision = in.int64();
         return new RowPosition(Key.wrap(in.raw(in.remaining())), revision);
-    }
-
-    /// Returns the mode to send with [Op#TAKE], which knows only the row modes 1 to 4.
-    static int olderMode(LockRequest request) {
-        if (request.isTable()) {
-            return request.mode();
-        }
-        return request.mode() == REWRITE
-                ? FOR_NO_KEY_UPDATE
-                : Math.clamp(request.mode(), 1, FOR_UPDATE);
-    }
-
-    /// Returns the strongest row mode that a mode of [Op#TAKE] may stand for.
-    static int meantRowMode(int asked) {
-        return asked == FOR_UPDATE ? FOR_UPDATE + 1 : asked;
     }
 
     static ByteSink write(Tenure tenure, ByteSink out) {

@@ -89,11 +89,9 @@ final class LinkStream {
     /// Opens a stream to the leader.
     void openWithLease(long group, NodeStatus now, Runnable onEviction) {
         lease = new HeldLease(this, call, now, onEviction);
-        call.open(now.hasLockTerms());
+        call.open(true);
         sendOneWay(Op.HELLO, out -> out.int64(group));
-        if (now.hasLockTerms()) {
-            lease.beginInterval(now);
-        }
+        lease.beginInterval(now);
     }
 
     HeldLease lease() {

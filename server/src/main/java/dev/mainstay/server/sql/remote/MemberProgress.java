@@ -39,12 +39,7 @@ public record MemberProgress(long flushed, long applied, long stored, double pre
     }
 
     static MemberProgress decode(ByteSource in) {
-        long flushed = in.int64();
-        long applied = in.int64();
-        // Older builds neither send nor read the last two fields.
-        return in.remaining() == 0
-                ? new MemberProgress(flushed, applied, applied, 0)
-                : new MemberProgress(
-                        flushed, applied, in.int64(), Double.longBitsToDouble(in.int64()));
+        return new MemberProgress(
+                in.int64(), in.int64(), in.int64(), Double.longBitsToDouble(in.int64()));
     }
 }

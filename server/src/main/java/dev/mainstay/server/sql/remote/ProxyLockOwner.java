@@ -34,7 +34,7 @@ final class ProxyLockOwner {
     /// Volatile: a request that may wait runs on another thread.
     private volatile long deadlockMillis = LockOwner.DEFAULT_DEADLOCK_MILLIS;
 
-    /// `term` and `session` are 0 for a node of an older build. Guarded by `this`.
+    /// Guarded by `this`, like the next field.
     private long term;
 
     private int session;
@@ -151,10 +151,10 @@ final class ProxyLockOwner {
         }
     }
 
-    long guard(long id, byte[] descriptor) {
+    long guard(long id) {
         use.lock();
         try {
-            return open().guard(id, descriptor);
+            return open().guard(id);
         } finally {
             use.unlock();
         }
@@ -179,13 +179,6 @@ final class ProxyLockOwner {
         var current = owner;
         if (current != null) {
             current.detach();
-        }
-    }
-
-    void handOver(Key key, ProxyLockOwner target) {
-        var current = owner;
-        if (current != null && !current.isLost()) {
-            current.handOver(key, target.open());
         }
     }
 

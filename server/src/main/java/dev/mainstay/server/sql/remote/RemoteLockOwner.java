@@ -12,7 +12,6 @@ import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.LockStatus;
 import dev.mainstay.sql.txn.lock.RowPosition;
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
@@ -31,19 +30,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The leader learns of the owner with its first request, or when a lock that it has taken from the
 /// [LockCache] is recalled. So a transaction that only reads usually sends nothing.
-///
-/// While the cluster is being upgraded the leader may be of an older build. It then gets only the
-/// messages that it knows: it answers no release, and locks cannot be reclaimed from it.
 final class RemoteLockOwner implements LockOwner {
     private final LinkStream stream;
     private final LocalStore store;
     private final LagRefusal refusal;
     private final long number;
     private final int session;
-    private final boolean isLeaderNew;
-    private final boolean sendsDeadlockTimeout;
-
-    private final boolean combinesRequests;
 
     /// Completes when the leader has answered the requests that the session has given up. The
     /// leader may grant such a request late, so later requests and reductions must follow it.
@@ -102,9 +94,6 @@ final class RemoteLockOwner implements LockOwner {
         this.mustCatchUp = status.isSlow();
         this.stream = stream;
         this.session = session;
-        this.isLeaderNew = status.hasLockTerms();
-        this.sendsDeadlockTimeout = status.features().test(Feature.DEADLOCK_TIMEOUTS);
-        this.combinesRequests = status.features().test(Feature.COMBINED_LOCK_REQUESTS);
         this.store = store;
         this.number = stream.newNumber();
     }
@@ -112,7 +101,7 @@ final class RemoteLockOwner implements LockOwner {
     /// Makes this owner known to the leader, unless it is, and returns its number. Any thread.
     long open() {
         synchronized (stream.cache) {
-            if (!isOpen && isLeaderNew) {
+            if (!isOpen) {
                 stream.sendOneWay(Op.OPEN, this::describe);
             }
             isOpen = true;
@@ -134,7 +123,7 @@ final class RemoteLockOwner implements LockOwner {
     /// Tells the leader what it must know before a request for a lock. An owner that locks a row
     /// will probably commit, and names an id now to save the round trip of [#guard].
     private void prepare(boolean isForRow) {
-        if (isForRow && combinesRequests && commitId == 0) {
+        if (isForRow && commitId == 0) {
             commitId = store.tryNewId();
             if (commitId != 0) {
                 sentId = expectedId;
@@ -144,7 +133,7 @@ final class RemoteLockOwner implements LockOwner {
                 }
             }
         }
-        if (sendsDeadlockTimeout && deadlockMillis != sentDeadlockMillis) {
+        if (deadlockMillis != sentDeadlockMillis) {
             sentDeadlockMillis = deadlockMillis;
             sendOneWay(Op.DEADLOCK_TIMEOUT, out -> out.int64(deadlockMillis));
         }
@@ -157,14 +146,12 @@ final class RemoteLockOwner implements LockOwner {
 
     @Override
     public LockLease lease() {
-        return isLeaderNew ? stream.lease().lease : new LockLease(System::nanoTime, () -> true);
+        return stream.lease().lease;
     }
 
     @Override
     public void confirm() {
-        if (isLeaderNew) {
-            var _ = stream.awaitLeader(stream.lease().renew());
-        }
+        var _ = stream.awaitLeader(stream.lease().renew());
     }
 
     /// Waits until a request may be sent. A lagging node must not win a row or an advisory lock
@@ -189,7 +176,7 @@ final class RemoteLockOwner implements LockOwner {
     public boolean takeCached(LockRequest request) {
         try {
             admit(request);
-            return combinesRequests && stream.cache.take(this, request, store::awaitRevision);
+            return stream.cache.take(this, request, store::awaitRevision);
         } catch (LostException e) {
             isLost = true;
             throw e;
@@ -239,9 +226,6 @@ final class RemoteLockOwner implements LockOwner {
 
     @Override
     public LockBatch.Reply takeBatch(LockBatch batch) {
-        if (!combinesRequests) {
-            return LockBatch.Reply.NONE;
-        }
         batch.requests().forEach(this::admit);
         prepare(true);
         var answer = begin(Op.TAKE_BATCH, out -> RemoteLockBatch.write(batch, out));
@@ -254,9 +238,9 @@ final class RemoteLockOwner implements LockOwner {
     private Sent begin(LockRequest request, boolean isWaiting, long timeoutNanos) {
         return send(
                 request,
-                isLeaderNew ? Op.TAKE_EXACT : Op.TAKE,
+                Op.TAKE,
                 out ->
-                        out.int8(isLeaderNew ? request.mode() : LinkProtocol.olderMode(request))
+                        out.int8(request.mode())
                                 .int8(request.isTable() ? 1 : 0)
                                 .int8(isWaiting ? 1 : 0)
                                 .int64(timeoutNanos)
@@ -334,9 +318,6 @@ final class RemoteLockOwner implements LockOwner {
 
     @Override
     public boolean reclaim(Tenure former, Map<Key, Integer> locks) {
-        if (!isLeaderNew) {
-            return false;
-        }
         for (var piece : LinkProtocol.encodeLocks(locks)) {
             if (!call(Op.RECLAIM, out -> LinkProtocol.write(former, out).raw(piece)).in().flag()) {
                 return false;
@@ -362,25 +343,14 @@ final class RemoteLockOwner implements LockOwner {
                 return;
             }
         }
-        if (isLeaderNew && !abandoned.isDone()) {
+        if (!abandoned.isDone()) {
             for (var piece : LinkProtocol.encodeLocks(kept)) {
                 afterAbandoned(() -> sendOneWay(Op.REDUCE, out -> out.raw(piece)));
             }
             return;
         }
-        if (isLeaderNew) {
-            LinkProtocol.encodeLocks(kept)
-                    .forEach(piece -> sender.accept(Op.REDUCE, out -> out.raw(piece)));
-            return;
-        }
-        // An older leader can only move whole keys, to an owner that then ends.
-        long target = stream.newNumber();
-        kept.forEach((key, modes) -> {
-            if (modes == 0) {
-                sendOneWay(Op.HAND_OVER, out -> out.varint(target).raw(key.bytes()));
-            }
-        });
-        stream.sendOneWay(Op.RELEASE, out -> out.varint(target));
+        LinkProtocol.encodeLocks(kept)
+                .forEach(piece -> sender.accept(Op.REDUCE, out -> out.raw(piece)));
     }
 
     @Override
@@ -394,26 +364,22 @@ final class RemoteLockOwner implements LockOwner {
 
     @Override
     public void releaseWhenCommitted(TxnId id) {
-        if (combinesRequests) {
-            var earlier = release;
-            if (earlier != null) {
-                stream.forget(earlier.answer);
-            }
-            release =
-                    new Release(
-                            id,
-                            begin(
-                                    Op.RELEASE_COMMITTED,
-                                    out -> out.int64(id.high()).int64(id.low())));
+        var earlier = release;
+        if (earlier != null) {
+            stream.forget(earlier.answer);
         }
+        release =
+                new Release(
+                        id,
+                        begin(Op.RELEASE_COMMITTED, out -> out.int64(id.high()).int64(id.low())));
     }
 
     @Override
-    public long guard(long id, byte[] descriptor) {
-        if (isGuarded && id == commitId && descriptor.length == 0) {
+    public long guard(long id) {
+        if (isGuarded && id == commitId) {
             return stream.term();
         }
-        return call(Op.GUARD, out -> out.int64(id).raw(descriptor)).in().int64();
+        return call(Op.GUARD, out -> out.int64(id)).in().int64();
     }
 
     @Override
@@ -430,9 +396,7 @@ final class RemoteLockOwner implements LockOwner {
 
     @Override
     public void detach() {
-        if (isLeaderNew) {
-            sendOneWay(Op.DETACH, _ -> {});
-        }
+        sendOneWay(Op.DETACH, _ -> {});
     }
 
     @Override
@@ -449,7 +413,7 @@ final class RemoteLockOwner implements LockOwner {
 
     @Override
     public void release() {
-        boolean isAwaited = isLeaderNew && !isLost;
+        boolean isAwaited = !isLost;
         isLost = true;
         synchronized (stream.cache) {
             stream.cache.release(this);

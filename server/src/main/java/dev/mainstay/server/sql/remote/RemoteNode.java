@@ -45,7 +45,7 @@ final class RemoteNode {
                     Op.READ_INDEX,
                     Op.OPEN,
                     Op.OPEN_WRITER,
-                    Op.TAKE_EXACT,
+                    Op.TAKE,
                     Op.TAKE_BATCH,
                     Op.RELEASE_COMMITTED);
 
@@ -279,13 +279,11 @@ final class RemoteNode {
                     OPEN_WRITER,
                     RELEASE_COMMITTED,
                     TAKE,
-                    TAKE_EXACT,
                     TAKE_FOLLOWING,
                     GUARD,
                     COMMIT_UNDER,
                     RECLAIM,
                     REDUCE,
-                    HAND_OVER,
                     DEADLOCK_TIMEOUT,
                     DETACH,
                     CANCEL,

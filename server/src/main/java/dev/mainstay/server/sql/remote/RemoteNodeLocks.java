@@ -130,8 +130,8 @@ final class RemoteNodeLocks {
                     owner.expectCommit(new TxnId(in.int64(), in.int64()));
                 }
             }
-            case TAKE, TAKE_EXACT -> {
-                return take(owner, op == Op.TAKE_EXACT, in, later);
+            case TAKE -> {
+                return take(owner, in, later);
             }
             case TAKE_FOLLOWING -> {
                 later.accept(takeFollowing(owner, in));
@@ -139,9 +139,7 @@ final class RemoteNodeLocks {
             }
             case GUARD -> {
                 long id = in.int64();
-                var descriptor = in.raw(in.remaining());
-                later.accept(
-                        () -> new ByteSink(8).int64(owner.guard(id, descriptor)).toByteArray());
+                later.accept(() -> new ByteSink(8).int64(owner.guard(id)).toByteArray());
                 return RemoteNode.DEFERRED;
             }
             case RECLAIM -> {
@@ -150,10 +148,6 @@ final class RemoteNodeLocks {
             }
             case COMMIT_UNDER -> owner.commitUnder(new TxnId(in.int64(), in.int64()));
             case REDUCE -> owner.reduce(LinkProtocol.decodeLocks(in));
-            case HAND_OVER -> {
-                var target = proxy(in.varint());
-                owner.handOver(Key.wrap(in.raw(in.remaining())), target);
-            }
             case DEADLOCK_TIMEOUT -> owner.setDeadlockTimeout(in.int64());
             case DETACH -> owner.detach();
             case CANCEL -> owner.cancel();
@@ -197,20 +191,14 @@ final class RemoteNodeLocks {
         return proxies.computeIfAbsent(name, _ -> new ProxyLockOwner(service.locks()));
     }
 
-    private byte[] take(
-            ProxyLockOwner owner,
-            boolean isExact,
-            ByteSource in,
-            Consumer<Supplier<byte[]>> later) {
+    private byte[] take(ProxyLockOwner owner, ByteSource in, Consumer<Supplier<byte[]>> later) {
         service.commitAwaited().run();
         int mode = in.int8();
-        boolean isTable = in.flag();
+        // The flag for a table repeats what the key says.
+        var _ = in.flag();
         boolean isWaiting = in.flag();
         long timeoutNanos = in.int64();
-        var request =
-                new LockRequest(
-                        Key.wrap(in.raw(in.remaining())),
-                        isExact || isTable ? mode : LinkProtocol.meantRowMode(mode));
+        var request = new LockRequest(Key.wrap(in.raw(in.remaining())), mode);
         if (owner.takeNow(request)) {
             return taken(true);
         }

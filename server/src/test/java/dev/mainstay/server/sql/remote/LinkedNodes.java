@@ -77,7 +77,7 @@ final class LinkedNodes implements LeaderLink.LocalStore, RemoteSessionService.L
         link = new LeaderLink(7, _ -> ClientInterceptors.intercept(channel, network), followerLoop);
         link.attach(() ->
                 new LeaderLink.NodeStatus(
-                        "n2", LEADER.id(), first.term(), 0, second::allows, true, isFollowerSlow));
+                        "n2", LEADER.id(), first.term(), 0, true, isFollowerSlow));
         second.setWay(session -> link.newLockOwner(LEADER, session, this));
     }
 

@@ -7,7 +7,6 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import dev.mainstay.sql.MemoryServer;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.txn.Isolation;
-import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.txn.lock.DatabaseKeys;
@@ -15,7 +14,6 @@ import dev.mainstay.sql.txn.lock.LockStatus;
 import dev.mainstay.sql.txn.lock.LockWait;
 import dev.mainstay.sql.txn.lock.RowLockMode;
 import dev.mainstay.sql.txn.owner.SessionLocks;
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.storage.ByteCursor;
 import dev.mainstay.support.Await;
 import java.util.ArrayList;
@@ -30,14 +28,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Two nodes, with the link by which transactions of one take locks on the other.
 class RemoteSessionsTest {
 
     private final LinkedNodes nodes = new LinkedNodes();
-    private final MemoryReplica first = nodes.first;
-    private final MemoryReplica second = nodes.second;
     private final TransactionManager leader = nodes.leader;
     private final TransactionManager follower = nodes.follower;
 
@@ -166,16 +161,10 @@ class RemoteSessionsTest {
         Await.until("the session is blocked", () -> !leader.locks().blockers(pid).isEmpty());
     }
 
-    /// In format 3 the leader assumes one second for the follower's session.
     @ParameterizedTest
-    @CsvSource({
-        "4, 60, deadlock detected, locked",
-        "4, 10, locked, deadlock detected",
-        "3, 60, locked, deadlock detected"
-    })
+    @CsvSource({"60, deadlock detected, locked", "10, locked, deadlock detected"})
     void theVictimOfADeadlock_dependsOnTheTimeoutOfTheFollowersSession(
-            int format, long minutes, String ofWaiter, String ofCloser) throws Exception {
-        second.setFormat(format);
+            long minutes, String ofWaiter, String ofCloser) throws Exception {
         var waiter = holder(leader, session(leader, 1, 30), 1);
         var closer = holder(follower, session(follower, 2, minutes), 2);
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -372,11 +361,8 @@ class RemoteSessionsTest {
         assertThat(begin(leader).getCommitted(key(2))).isNull();
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {2, Feature.NEWEST_FORMAT})
-    void aSavepoint_givesBackLaterLocks_inEveryFormat(int format) {
-        first.setFormat(format);
-        second.setFormat(format);
+    @Test
+    void aSavepoint_givesBackLaterLocks() {
         var there = writer(follower);
         there.keyLocks().lock(key(1), RowLockMode.UPDATE, LockWait.BLOCK);
         int mark = there.savepoints().mark();

@@ -90,10 +90,6 @@ public final class BuiltInObjects {
         return namespace != PUBLIC && CatalogKeys.isBuiltIn(namespace);
     }
 
-    public static boolean isNewerRole(int oid) {
-        return NEWER_ROLES.containsKey(oid);
-    }
-
     static Map<Key, CatalogObject> all() {
         return OBJECTS;
     }

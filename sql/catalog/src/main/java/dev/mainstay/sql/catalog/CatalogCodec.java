@@ -2,19 +2,11 @@ package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
 import dev.mainstay.sql.catalog.CatalogView.Role;
-import dev.mainstay.sql.kind.AclKind;
-import dev.mainstay.sql.kind.AclPrivilege;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.txn.lock.DatabaseKeys;
 import dev.mainstay.sql.type.EnumValue;
-import dev.mainstay.sql.type.Types;
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.nio.ByteBuffer;
-import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Encodes and decodes catalog objects. Part of the disk format: a format byte, then the object's
@@ -34,14 +26,8 @@ public final class CatalogCodec {
         return TOMBSTONE.clone();
     }
 
-    /// @param gate receives each feature that the object uses, and throws to refuse it
-    static byte[] encode(CatalogObject object, Consumer<Feature> gate) {
-        var to = new CatalogFieldWriter(gate).letter((char) FIRST);
-        write(to, object);
-        return to.toByteArray();
-    }
-
-    private static void write(CatalogFieldWriter to, CatalogObject object) {
+    public static byte[] encode(CatalogObject object) {
+        var to = new CatalogFieldWriter().letter((char) FIRST);
         switch (object) {
             case Relation relation -> RelationCodec.write(to, relation);
             case Routine routine -> RoutineCodec.write(to, routine);
@@ -56,9 +42,9 @@ public final class CatalogCodec {
             case UserType type -> type(to, type);
             case Namespace n -> to.number(n.oid()).text(n.name()).number(n.owner());
             case Role role -> role(to, role);
-            case RoleKey k -> to.uses(Feature.ROLE_KEYS, true).number(k.role()).text(k.text());
-            case CtypeMark mark -> to.uses(Feature.CTYPE, true).number(mark.database());
-            case PgDatabase database -> database(to.uses(Feature.DATABASES, true), database);
+            case RoleKey k -> to.number(k.role()).text(k.text());
+            case CtypeMark mark -> to.number(mark.database());
+            case PgDatabase database -> database(to, database);
             case Comment c ->
                     to.number(c.catalog())
                             .number(Comment.toStored(c.catalog(), c.object()))
@@ -73,14 +59,14 @@ public final class CatalogCodec {
                     to.number(g.role())
                             .number(g.namespace())
                             .letter(g.letter())
-                            .uses(Feature.NEWER_PRIVILEGES, g.kind() == AclKind.LARGE_OBJECT)
                             .list(g.list(), CatalogCodec::grant);
             case RoleMembership membership -> membership.write(to);
-            case RoleSettings s -> settings(to.number(s.database()).number(s.role()), s.values());
+            case RoleSettings s -> to.number(s.database()).number(s.role()).texts(s.values());
             case TableStatistics statistics -> StatisticsCodec.write(to, statistics);
             case Extension extension -> extension.write(to);
             case ExtensionMembership membership -> membership.write(to);
         }
+        return to.toByteArray();
     }
 
     /// Returns the object, or null for the tombstone of a built-in object. Of statistics it returns
@@ -146,50 +132,9 @@ public final class CatalogCodec {
         };
     }
 
-    /// Writes settings. A value that an older build would not apply is gated by its feature.
-    static CatalogFieldWriter settings(CatalogFieldWriter to, Map<String, String> values) {
-        values.forEach((name, value) ->
-                to.uses(
-                        Feature.ROUTE_ON_DEMOTE,
-                        name.startsWith("ha.on_demote") && value.equalsIgnoreCase("route")));
-        values.keySet()
-                .forEach(name ->
-                        to.uses(Feature.LEADER_PRIORITY, name.startsWith("ha.leader_priority")));
-        to.uses(
-                Feature.ARCHIVE,
-                values.keySet().stream()
-                        .anyMatch(name ->
-                                name.startsWith("ha.archive") || name.equals("archive_timeout")));
-        values.keySet()
-                .forEach(name -> to.uses(Feature.READ_LEASES, name.startsWith("ha.read_leases")));
-        to.uses(Feature.ARCHIVE_VERIFICATION, values.containsKey("ha.archive_verify_interval"));
-        for (var limit :
-                List.of(
-                        "max_connections",
-                        "reserved_connections",
-                        "superuser_reserved_connections")) {
-            values.keySet()
-                    .forEach(name -> to.uses(Feature.CONNECTION_LIMITS, name.startsWith(limit)));
-        }
-        values.keySet()
-                .forEach(name ->
-                        to.uses(
-                                Feature.TRANSACTION_TIMEOUT,
-                                name.toLowerCase(Locale.ROOT).startsWith("transaction_timeout")));
-        to.uses(
-                Feature.NEWER_PRIVILEGES,
-                values.keySet().stream().anyMatch("createrole_self_grant"::equalsIgnoreCase));
-        values.keySet().forEach(name -> to.uses(Feature.NEWER_SQL, Shape18.isNewerSetting(name)));
-        return to.texts(values);
-    }
-
     static void grant(CatalogFieldWriter to, Grants.Grant grant) {
         to.number(grant.grantee())
                 .number(grant.grantor())
-                .uses(
-                        Feature.NEWER_PRIVILEGES,
-                        AclPrivilege.MAINTAIN.isIn(grant.privileges())
-                                || MaintainGrants.isRevoked(grant))
                 .text(grant.privileges())
                 .text(grant.options());
     }
@@ -207,8 +152,7 @@ public final class CatalogCodec {
                 .number(database.connectionLimit())
                 .text(database.collate())
                 .text(database.ctype())
-                .uses(Feature.NEWER_COLLATIONS, database.hasFullCase())
-                .since(Feature.COLLATIONS)
+                .section()
                 .optional(database.icuLocale())
                 .optional(database.collatorVersion());
     }
@@ -263,21 +207,17 @@ public final class CatalogCodec {
                 .number(type.namespace())
                 .text(type.name())
                 .letter(type.kind().letter())
-                .uses(Feature.RANGE_TYPES, type.kind() == TypeKind.RANGE)
                 .number(type.owner())
                 .number(type.array())
                 .list(type.labels(), CatalogCodec::label)
-                .uses(Feature.NEWER_SQL, Types.isOfVariant(type.base()))
                 .number(type.base())
                 .number(type.baseTypmod())
                 .number(type.dimensions())
                 .number(type.collation())
-                .uses(Feature.COLLATIONS, Collation.isNew(type.collation()))
-                .uses(Feature.NEWER_COLLATIONS, Collation.isNewer(type.collation()))
                 .flag(type.isNotNull())
                 .optional(type.defaultText())
                 .list(type.checks(), CatalogCodec::check)
-                .since(Feature.DOMAIN_REFERENCES)
+                .section()
                 .list(type.references(), RelationCodec::reference);
         NotNull.write(to, type.notNull());
     }
@@ -306,9 +246,9 @@ public final class CatalogCodec {
         to.number(label.oid())
                 .number(Float.floatToIntBits(label.order()))
                 .text(label.label())
-                .since(Feature.ENUM_FRACTIONS)
+                .section()
                 .text(label.fraction())
-                .since(Feature.FORMER_LABELS)
+                .section()
                 .list(label.formerLabels(), CatalogFieldWriter::text);
     }
 
@@ -328,10 +268,5 @@ public final class CatalogCodec {
 
     private static UserType.Check check(CatalogFieldReader from) {
         return new UserType.Check(from.number(), from.text(), from.text(), from.flag());
-    }
-
-    /// Encodes a descriptor that the catalog has already accepted.
-    public static byte[] encode(Relation relation) {
-        return encode(relation, _ -> {});
     }
 }

@@ -6,7 +6,6 @@ import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.txn.lock.LockWait;
 import dev.mainstay.sql.txn.lock.RowLockMode;
 import dev.mainstay.sql.txn.store.Recency;
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.ArrayList;
@@ -137,7 +136,7 @@ public final class CatalogEditor {
     /// Stores an object, new or changed.
     public void put(CatalogObject object) {
         var key = object.key();
-        var value = CatalogCodec.encode(object, transactions::require);
+        var value = CatalogCodec.encode(object);
         claim(object, RowLockMode.NO_KEY_UPDATE);
         updateNames(view.object(key), object);
         write(key, value, object instanceof TableStatistics whole ? whole.summary() : object);
@@ -179,8 +178,7 @@ public final class CatalogEditor {
             absent.remove(key);
             if (!object.equals(BuiltInObjects.all().get(key))) {
                 transaction.put(
-                        CatalogKeys.stored(databaseOid, key).bytes(),
-                        CatalogCodec.encode(object, transactions::require));
+                        CatalogKeys.stored(databaseOid, key).bytes(), CatalogCodec.encode(object));
                 for (var name : NameKeys.of(object)) {
                     transaction.put(CatalogKeys.stored(databaseOid, name).bytes(), NOTHING);
                 }
@@ -208,13 +206,10 @@ public final class CatalogEditor {
     /// Marks the built-in databases of a new cluster, with the first change to its catalog. The
     /// marks take no lock, since all transactions that write them write the same.
     private void markNewCluster() {
-        transactions.store().awaitFormat();
         var newest = transaction.getNewest(CatalogKeys.EPOCH.bytes());
         for (var mark : CtypeMark.OF_NEW_CLUSTER) {
-            if (!transactions.store().allows(Feature.CTYPE)) {
-                transaction.readSet().expectAbsent(stored(mark.key()));
-            } else if (newest == null || transaction.getNewest(stored(mark.key())) != null) {
-                store(mark.key(), CatalogCodec.encode(mark, transactions::require), mark);
+            if (newest == null || transaction.getNewest(stored(mark.key())) != null) {
+                store(mark.key(), CatalogCodec.encode(mark), mark);
             }
         }
     }

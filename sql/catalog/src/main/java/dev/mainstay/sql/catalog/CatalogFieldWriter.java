@@ -1,6 +1,5 @@
 package dev.mainstay.sql.catalog;
 
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -9,27 +8,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Writes an object's fields one after the other, without names. New fields come last, after
-/// [#since]. A nested object is preceded by its length, so that it can grow too.
+/// [#section]. A nested object is preceded by its length, so that it can grow too.
 final class CatalogFieldWriter {
 
     private final ByteSink bytes = new ByteSink(64);
 
-    /// Receives each feature that the object uses, and throws if the feature must not be stored.
-    private final Consumer<Feature> gate;
-
-    private final List<Section> sections = new ArrayList<>();
-
-    /// The fields from `offset` up to the next section came with `feature`.
-    private record Section(Feature feature, int offset) {}
-
-    CatalogFieldWriter(Consumer<Feature> gate) {
-        this.gate = gate;
-    }
+    /// The offsets at which the sections begin.
+    private final List<Integer> sections = new ArrayList<>();
 
     /// Every default (0, false, empty, null) is written as a zero byte, and no other value is.
     /// Sections at the end that hold only defaults are left out, so an object that uses no new
@@ -37,30 +26,17 @@ final class CatalogFieldWriter {
     byte[] toByteArray() {
         var all = bytes.toByteArray();
         int length = all.length;
-        int end = all.length;
-        for (var section : sections.reversed()) {
-            if (IntStream.range(section.offset, end).anyMatch(at -> all[at] != 0)) {
-                gate.accept(section.feature);
-            } else if (length == end) {
-                length = section.offset;
+        for (int offset : sections.reversed()) {
+            if (IntStream.range(offset, length).allMatch(at -> all[at] == 0)) {
+                length = offset;
             }
-            end = section.offset;
         }
         return length == all.length ? all : Arrays.copyOf(all, length);
     }
 
-    /// Declares that the following fields of this object came with a feature. Until the cluster
-    /// allows the feature, the object can be stored only if these fields have their defaults.
-    CatalogFieldWriter since(Feature feature) {
-        sections.add(new Section(feature, bytes.size()));
-        return this;
-    }
-
-    /// Declares that an older field holds a value which came with a feature, such as a new kind.
-    CatalogFieldWriter uses(Feature feature, boolean isUsed) {
-        if (isUsed) {
-            gate.accept(feature);
-        }
+    /// Begins the fields that a later release has added.
+    CatalogFieldWriter section() {
+        sections.add(bytes.size());
         return this;
     }
 
@@ -122,7 +98,7 @@ final class CatalogFieldWriter {
     }
 
     private <T> CatalogFieldWriter nested(T value, BiConsumer<CatalogFieldWriter, T> write) {
-        var inner = new CatalogFieldWriter(gate);
+        var inner = new CatalogFieldWriter();
         write.accept(inner, value);
         bytes.blob(inner.toByteArray());
         return this;

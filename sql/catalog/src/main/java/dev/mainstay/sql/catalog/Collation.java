@@ -43,13 +43,13 @@ public record Collation(
     public static final char ICU = 'i';
     public static final int UTF8 = 6;
 
-    /// Returns whether builds before `Feature.COLLATIONS` lack the collation.
+    /// Returns whether release 0.2 lacks the collation.
     public static boolean isNew(int oid) {
         return oid != 0 && oid != DEFAULT && oid != C && oid != POSIX;
     }
 
-    /// Returns whether PostgreSQL 16 or later has added the predefined collation. Storing its oid
-    /// needs `Feature.NEWER_COLLATIONS`, and a user's collation of the same name comes first.
+    /// Returns whether PostgreSQL 16 or later has added the predefined collation. A user's
+    /// collation of the same name comes first.
     public static boolean isNewer(int oid) {
         return oid == UNICODE || oid == PG_C_UTF8 || oid == PG_UNICODE_FAST;
     }

@@ -1,7 +1,6 @@
 package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.type.Collator;
-import dev.mainstay.statemachine.Feature;
 
 /// Encodes and decodes collations, and the collators of index keys. Part of the disk format.
 final class CollationCodec {
@@ -9,8 +8,7 @@ final class CollationCodec {
     private CollationCodec() {}
 
     static void writeCollator(CatalogFieldWriter to, Collator collator) {
-        to.uses(Feature.CTYPE, collator.isAscii())
-                .text(collator.kind().name())
+        to.text(collator.kind().name())
                 .text(collator.locale())
                 .flag(collator.isDeterministic())
                 .text(collator.version())
@@ -27,9 +25,7 @@ final class CollationCodec {
     }
 
     static void write(CatalogFieldWriter to, Collation collation) {
-        to.uses(Feature.COLLATIONS, true)
-                .uses(Feature.NEWER_COLLATIONS, collation.provider() == Collation.BUILTIN)
-                .number(collation.oid())
+        to.number(collation.oid())
                 .number(collation.namespace())
                 .text(collation.name())
                 .number(collation.owner())

@@ -5,9 +5,8 @@ import dev.mainstay.statemachine.mvcc.Key;
 import java.util.List;
 
 /// Says that case and character classes follow LC_CTYPE in a database. A database without the mark
-/// follows Unicode also under "C", as the builds before `Feature.CTYPE` did, which have computed
-/// its index keys and generated columns. So a database gets the mark before its first object, or
-/// never.
+/// follows Unicode also under "C", as the releases up to 0.3 did, which have computed its index
+/// keys and generated columns. So a database gets the mark before its first object, or never.
 public record CtypeMark(int database) implements CatalogObject {
 
     /// What the first change to a new cluster's catalog stores.

@@ -1,7 +1,6 @@
 package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.kind.Copyable;
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.Comparator;
@@ -104,8 +103,7 @@ public record ExtendedStatistics(
     }
 
     void write(CatalogFieldWriter to) {
-        to.uses(Feature.EXTENDED_STATISTICS, true)
-                .number(oid)
+        to.number(oid)
                 .number(namespace)
                 .text(name)
                 .number(owner)

@@ -1,7 +1,6 @@
 package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.kind.Copyable;
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.LinkedHashMap;
@@ -93,19 +92,14 @@ public record Extension(
     }
 
     void write(CatalogFieldWriter to) {
-        to.uses(Feature.SQL_EXTENSIONS, !isBuiltIn())
-                .uses(Feature.EXTENSION_OBJECTS, oid > BuiltInObjects.STATEMENT_STATISTICS)
-                .uses(Feature.AMCHECK, oid == RestrictedFunctions.AMCHECK)
-                .uses(Feature.VECTORS, name.equals("vector"))
-                .uses(Feature.LTREE, name.matches("ltree|fuzzystrmatch"))
-                .number(toStored(oid))
+        to.number(toStored(oid))
                 .text(name)
                 .number(namespace)
                 .number(owner)
                 .text(version)
-                .since(Feature.CTYPE)
+                .section()
                 .flag(isAscii)
-                .since(Feature.SQL_EXTENSIONS)
+                .section()
                 .flag(isPinned)
                 .numbers(requires)
                 .numbers(noRelocate)

@@ -1,7 +1,6 @@
 package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.kind.RelationKind;
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.ArrayList;
@@ -97,8 +96,7 @@ public record ExtensionMembership(ObjectAddress member, int extension, List<Gran
     }
 
     void write(CatalogFieldWriter to) {
-        to.uses(Feature.SQL_EXTENSIONS, true)
-                .number(member.catalog())
+        to.number(member.catalog())
                 .number(member.object())
                 .number(extension)
                 .list(

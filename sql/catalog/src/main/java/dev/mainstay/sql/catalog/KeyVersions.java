@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 /// fraction.
 public final class KeyVersions {
 
+    /// The key version of a new index.
+    public static final int NEWEST = 1;
+
     private static final Pattern ENDS_WITH_LINE_BREAK = Pattern.compile("\\R *\\z");
 
     private KeyVersions() {}

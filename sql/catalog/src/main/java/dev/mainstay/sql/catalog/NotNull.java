@@ -2,7 +2,6 @@ package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.kind.Copyable;
 import dev.mainstay.sql.kind.LetterCode;
-import dev.mainstay.statemachine.Feature;
 import java.util.Objects;
 
 /// What a descriptor stores about the NOT NULL constraint of a column or a domain, beside the flag.
@@ -43,8 +42,7 @@ public record NotNull(
     }
 
     static void write(CatalogFieldWriter to, NotNull notNull) {
-        to.since(Feature.NOT_NULL_CONSTRAINTS)
-                .optional(notNull.equals(PLAIN) ? null : notNull, NotNull::writeFields);
+        to.section().optional(notNull.equals(PLAIN) ? null : notNull, NotNull::writeFields);
     }
 
     private static void writeFields(CatalogFieldWriter to, NotNull notNull) {

@@ -1,7 +1,6 @@
 package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.catalog.Publication.Action;
-import dev.mainstay.statemachine.Feature;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -15,15 +14,12 @@ final class PublicationCodec {
     private PublicationCodec() {}
 
     static void write(CatalogFieldWriter to, Publication publication) {
-        to.uses(Feature.LOGICAL_REPLICATION, true)
-                .number(publication.oid())
+        to.number(publication.oid())
                 .text(publication.name())
                 .number(publication.owner())
                 .flag(publication.isForAllTables());
         STORED_ACTIONS.forEach(action -> to.flag(publication.actions().contains(action)));
-        to.flag(publication.isViaRoot())
-                .since(Feature.NEWER_REPLICATION)
-                .flag(publication.hasGenerated());
+        to.flag(publication.isViaRoot()).section().flag(publication.hasGenerated());
     }
 
     static Publication readPublication(CatalogFieldReader from) {
@@ -48,8 +44,7 @@ final class PublicationCodec {
     }
 
     static void write(CatalogFieldWriter to, PublicationMember member) {
-        to.uses(Feature.LOGICAL_REPLICATION, true)
-                .number(member.oid())
+        to.number(member.oid())
                 .number(member.publication())
                 .flag(member.isSchema())
                 .number(member.object())

@@ -12,42 +12,19 @@ import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.kind.ReplicaIdentityKind;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.kind.TriggerFiring;
-import dev.mainstay.sql.seed.Seed;
 import dev.mainstay.sql.type.Collator;
-import dev.mainstay.sql.type.Oids;
-import dev.mainstay.sql.type.Types;
-import dev.mainstay.statemachine.Feature;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Collectors;
 
 /// Encodes and decodes a [Relation]. Part of the disk format: the order of the fields never
 /// changes.
 final class RelationCodec {
 
-    private static final Set<Integer> TEXT_SEARCH_TYPES =
-            Set.of(Oids.TSVECTOR, Oids.TSQUERY, Oids.TSVECTOR_ARRAY, Oids.TSQUERY_ARRAY);
-
-    /// The operator classes whose keys came with [Feature#MORE_KEY_TYPES].
-    private static final Set<Integer> NEWER_OPERATOR_CLASSES =
-            Seed.of("pg_opclass").rows().stream()
-                    .filter(row ->
-                            row.text("opcname")
-                                    .matches(
-                                            "(jsonb|(multi)?range|inet|cidr"
-                                                    + "|macaddr8?|(var)?bit|tid)_ops"))
-                    .map(row -> row.oid("oid"))
-                    .collect(Collectors.toUnmodifiableSet());
-
     private RelationCodec() {}
 
     static void write(CatalogFieldWriter to, Relation relation) {
         var identity = relation.replicaIdentity();
-        to.uses(
-                        Feature.NEWER_CONSTRAINTS,
-                        relation.isPartitioned()
-                                && relation.indexes().stream().anyMatch(Index::isExclusion))
-                .number(relation.oid())
+        to.number(relation.oid())
                 .number(relation.namespace())
                 .text(relation.name())
                 .letter(relation.kind().letter())
@@ -67,23 +44,23 @@ final class RelationCodec {
                 .number(relation.version())
                 .list(relation.references(), RelationCodec::reference)
                 .list(relation.triggers(), RelationCodec::trigger)
-                .since(Feature.LOGICAL_REPLICATION)
+                .section()
                 .optional(
                         identity.equals(ReplicaIdentity.DEFAULT) ? null : identity,
                         RelationCodec::identity)
-                .since(Feature.ROW_SECURITY)
+                .section()
                 .optional(
                         relation.rowSecurity().equals(RowSecurity.NONE)
                                 ? null
                                 : relation.rowSecurity(),
                         RowSecurity::write)
-                .since(Feature.PARTITIONS)
+                .section()
                 .optional(
                         relation.inheritance().equals(Inheritance.NONE)
                                 ? null
                                 : relation.inheritance(),
                         InheritanceCodec::write)
-                .since(Feature.TABLE_FLAGS)
+                .section()
                 .optional(
                         relation.flags().equals(TableFlags.NONE) ? null : relation.flags(),
                         TableFlags::write);
@@ -127,8 +104,7 @@ final class RelationCodec {
     }
 
     private static void trigger(CatalogFieldWriter to, Trigger trigger) {
-        to.uses(Feature.TEXT_SEARCH, trigger.updatesVector())
-                .number(trigger.oid())
+        to.number(trigger.oid())
                 .text(trigger.name())
                 .number(trigger.function())
                 .flag(trigger.isBefore())
@@ -172,7 +148,6 @@ final class RelationCodec {
     static void reference(CatalogFieldWriter to, Reference reference) {
         to.number(reference.dependent())
                 .number(reference.catalog())
-                .uses(Feature.COLLATIONS, reference.catalog() == Collation.CLASS)
                 .number(reference.object())
                 .number(reference.column());
     }
@@ -182,9 +157,7 @@ final class RelationCodec {
     }
 
     private static void column(CatalogFieldWriter to, Column column) {
-        to.uses(Feature.TEXT_SEARCH, TEXT_SEARCH_TYPES.contains(column.type()))
-                .uses(Feature.NEWER_SQL, Types.isOfVariant(column.type()))
-                .number(column.number())
+        to.number(column.number())
                 .text(column.name())
                 .number(column.type())
                 .number(column.typmod())
@@ -195,14 +168,12 @@ final class RelationCodec {
                 .flag(column.isDropped())
                 .optional(column.missing())
                 .number(column.collation())
-                .uses(Feature.COLLATIONS, Collation.isNew(column.collation()))
-                .uses(Feature.NEWER_COLLATIONS, Collation.isNewer(column.collation()))
                 .number(column.dimensions())
                 .texts(column.settings())
-                .since(Feature.VIRTUAL_COLUMNS)
+                .section()
                 .flag(column.isVirtual());
         NotNull.write(to, column.notNull());
-        to.since(Feature.PARTITION_IDENTITY).flag(column.bindsPartitions());
+        to.section().flag(column.bindsPartitions());
     }
 
     private static Column column(CatalogFieldReader from) {
@@ -243,17 +214,16 @@ final class RelationCodec {
                 .text(index.method())
                 .orderedTexts(index.options())
                 .flag(index.isDeferrable())
-                .uses(Feature.INDEX_METHODS, !index.isBtree())
-                .since(Feature.INDEX_METHODS)
+                .section()
                 .list(index.classOptions(), CatalogFieldWriter::texts)
                 .numbers(index.exclusionOperators())
-                .since(Feature.ENTRY_RECORDS)
+                .section()
                 .flag(index.hasRecords())
-                .since(Feature.INCLUDED_VALUES)
+                .section()
                 .number(index.storedFrom())
-                .since(Feature.NEWER_CONSTRAINTS)
+                .section()
                 .flag(index.isTemporal())
-                .since(Feature.FAILED_REBUILDS)
+                .section()
                 .flag(index.awaitsReindex());
     }
 
@@ -281,27 +251,17 @@ final class RelationCodec {
                 from.flag());
     }
 
-    private static boolean isTextSearchKey(int type) {
-        return TEXT_SEARCH_TYPES.contains(type)
-                || type == Oids.REGCONFIG
-                || type == Oids.REGDICTIONARY;
-    }
-
     static void part(CatalogFieldWriter to, Part part) {
-        to.uses(Feature.MORE_KEY_TYPES, NEWER_OPERATOR_CLASSES.contains(part.operatorClass()))
-                .uses(Feature.TEXT_SEARCH, isTextSearchKey(part.type()))
-                .number(part.column())
+        to.number(part.column())
                 .optional(part.expression())
                 .number(part.type())
                 .flag(part.isDescending())
                 .flag(part.areNullsFirst())
                 .number(part.operatorClass())
                 .number(part.collation())
-                .since(Feature.MORE_KEY_TYPES)
+                .section()
                 .number(part.keyVersion())
-                .since(Feature.COLLATIONS)
-                .uses(Feature.COLLATIONS, Collation.isNew(part.collation()))
-                .uses(Feature.NEWER_COLLATIONS, Collation.isNewer(part.collation()))
+                .section()
                 .optional(
                         part.collator().equals(Collator.C) ? null : part.collator(),
                         CollationCodec::writeCollator);
@@ -333,7 +293,7 @@ final class RelationCodec {
                 .flag(constraint.isDeferred())
                 .flag(constraint.isValidated())
                 .flag(constraint.isNoInherit())
-                .since(Feature.NEWER_CONSTRAINTS)
+                .section()
                 .flag(!constraint.isEnforced());
     }
 
@@ -360,7 +320,7 @@ final class RelationCodec {
                 .letter(foreign.onDelete().letter())
                 .letter(foreign.match().letter())
                 .numbers(foreign.setColumns())
-                .since(Feature.NEWER_CONSTRAINTS)
+                .section()
                 .flag(foreign.hasPeriod());
     }
 

@@ -1,6 +1,5 @@
 package dev.mainstay.sql.catalog;
 
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.List;
@@ -77,7 +76,7 @@ public record RoleMembership(
                 .number(member)
                 .number(grantor)
                 .flag(isAdmin)
-                .since(Feature.NEWER_PRIVILEGES)
+                .section()
                 .optional(inherit, CatalogFieldWriter::flag)
                 .flag(!canSet)
                 .list(byGrantor, (sink, grant) -> grant.write(sink));

@@ -10,7 +10,6 @@ import dev.mainstay.statemachine.mvcc.Key;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// A user-defined function, procedure or aggregate; a row of `pg_proc`.
@@ -123,10 +122,5 @@ public record Routine(
     @Override
     public Key key() {
         return CatalogKeys.object(CatalogPrefix.ROUTINE, oid);
-    }
-
-    /// Returns whether the type of the result or of a parameter passes a test.
-    public boolean hasType(IntPredicate test) {
-        return test.test(returnType) || parameters.stream().anyMatch(one -> test.test(one.type()));
     }
 }

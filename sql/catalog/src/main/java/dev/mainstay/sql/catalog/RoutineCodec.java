@@ -5,8 +5,6 @@ import dev.mainstay.sql.kind.ParallelSafety;
 import dev.mainstay.sql.kind.ParameterMode;
 import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.kind.Volatility;
-import dev.mainstay.sql.type.Types;
-import dev.mainstay.statemachine.Feature;
 import java.util.Objects;
 
 /// Encodes and decodes a [Routine]. Part of the disk format: new fields come last.
@@ -22,7 +20,6 @@ final class RoutineCodec {
                 .number(routine.owner())
                 .text(routine.language())
                 .list(routine.parameters(), RoutineCodec::parameter)
-                .uses(Feature.NEWER_SQL, routine.hasType(Types::isOfVariant))
                 .number(routine.returnType())
                 .flag(routine.returnsSet())
                 .letter(routine.volatility().letter())
@@ -31,12 +28,12 @@ final class RoutineCodec {
                 .flag(routine.isLeakproof())
                 .letter(routine.parallel().letter())
                 .text(routine.cost())
-                .text(routine.rows());
-        CatalogCodec.settings(to, routine.settings())
+                .text(routine.rows())
+                .texts(routine.settings())
                 .text(routine.source())
                 .flag(routine.isStandard())
                 .list(routine.references(), RelationCodec::reference)
-                .since(Feature.USER_OPERATORS)
+                .section()
                 .optional(routine.aggregate(), RoutineCodec::aggregate);
     }
 

@@ -1,6 +1,5 @@
 package dev.mainstay.sql.catalog;
 
-import dev.mainstay.sql.kind.DdlRules;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.seed.Seed;
 import dev.mainstay.sql.type.IdentifierQuoting;
@@ -9,10 +8,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -45,11 +42,6 @@ public final class Shape18 {
     private static final Map<Integer, Variant> BY_OID = load();
     private static final Map<String, Variant> BY_NAME =
             BY_OID.values().stream().collect(Collectors.toMap(v -> v.relation.name(), v -> v));
-
-    private static final Set<String> SETTINGS =
-            Seed.of("settings18").rows().stream()
-                    .map(row -> row.text("name"))
-                    .collect(Collectors.toSet());
 
     private Shape18() {}
 
@@ -111,14 +103,6 @@ public final class Shape18 {
     public static int shownOid(int oid) {
         var variant = variant(oid);
         return variant == null || variant.base == null ? oid : variant.base.oid();
-    }
-
-    /// Returns whether a stored setting came with this shape. The name may end in a member's name.
-    static boolean isNewerSetting(String name) {
-        var lower = name.toLowerCase(Locale.ROOT);
-        return lower.startsWith("ha.postgres_version")
-                || lower.startsWith(DdlRules.SETTING)
-                || SETTINGS.contains(lower);
     }
 
     /// Returns the relations of `pg_catalog` that PostgreSQL 15 lacks.

@@ -1,6 +1,5 @@
 package dev.mainstay.sql.catalog;
 
-import dev.mainstay.statemachine.Feature;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -15,12 +14,12 @@ public final class StatisticsCodec {
                 .number(statistics.rows())
                 .number(statistics.analyzed())
                 .list(statistics.columns(), StatisticsCodec::column)
-                .since(Feature.AUTO_ANALYZE)
+                .section()
                 .number(statistics.storage())
                 .number(statistics.autoAnalyzed())
                 .number(statistics.autoCount())
                 .list(statistics.indexes(), StatisticsCodec::index)
-                .since(Feature.EXTENDED_STATISTICS)
+                .section()
                 .list(statistics.objects(), StatisticsCodec::object);
     }
 
@@ -40,9 +39,7 @@ public final class StatisticsCodec {
 
     /// Encodes the most common combinations of one object, as a value of type `pg_mcv_list`.
     public static byte[] encode(List<TableStatistics.Combination> common) {
-        return new CatalogFieldWriter(_ -> {})
-                .list(common, StatisticsCodec::combination)
-                .toByteArray();
+        return new CatalogFieldWriter().list(common, StatisticsCodec::combination).toByteArray();
     }
 
     public static List<TableStatistics.Combination> decode(byte[] common) {

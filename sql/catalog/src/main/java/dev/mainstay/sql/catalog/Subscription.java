@@ -69,8 +69,6 @@ public record Subscription(
             boolean runsAsTableOwner,
             @Nullable Boolean requiresPassword) {
 
-        public static final NewerOptions NONE = new NewerOptions(false, false, false, false, null);
-
         public NewerOptions requiringPassword(@Nullable Boolean isRequired) {
             return new NewerOptions(
                     isParallel, isLocalOnly, isFailover, runsAsTableOwner, isRequired);

@@ -1,7 +1,5 @@
 package dev.mainstay.sql.catalog;
 
-import dev.mainstay.statemachine.Feature;
-
 /// The stored form of a [Subscription]; see [CatalogCodec].
 final class SubscriptionCodec {
     private SubscriptionCodec() {}
@@ -9,8 +7,7 @@ final class SubscriptionCodec {
     static void write(CatalogFieldWriter to, Subscription subscription) {
         var options = subscription.options();
         var newer = subscription.newer();
-        to.uses(Feature.LOGICAL_REPLICATION, true)
-                .number(subscription.oid())
+        to.number(subscription.oid())
                 .number(subscription.database())
                 .text(subscription.name())
                 .number(subscription.owner())
@@ -24,11 +21,11 @@ final class SubscriptionCodec {
                 .text(options.synchronousCommit())
                 .number(subscription.cluster())
                 .number(subscription.version())
-                .since(Feature.MIRROR_SUBSCRIPTIONS)
+                .section()
                 .flag(options.isMirror())
-                .since(Feature.SUBSCRIPTION_LIMITS)
+                .section()
                 .number(options.uptoLsn())
-                .since(Feature.NEWER_REPLICATION)
+                .section()
                 .flag(newer.isParallel())
                 .flag(newer.isLocalOnly())
                 .flag(newer.isFailover())

@@ -2,7 +2,6 @@ package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.type.IdentifierQuoting;
 import dev.mainstay.sql.type.Oids;
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.Arrays;
@@ -162,8 +161,7 @@ public record TextSearchObject(
 
     /// Encodes the object. Part of the disk format: the order of the fields never changes.
     void write(CatalogFieldWriter to) {
-        to.uses(Feature.TEXT_SEARCH, true)
-                .number(oid)
+        to.number(oid)
                 .number(kind.catalog)
                 .number(namespace)
                 .text(name)

@@ -2,7 +2,6 @@ package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.kind.CastContext;
 import dev.mainstay.sql.kind.CastMethod;
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.List;
@@ -43,8 +42,7 @@ public record UserCast(
     }
 
     void write(CatalogFieldWriter to) {
-        to.uses(Feature.USER_OPERATORS, true)
-                .number(oid)
+        to.number(oid)
                 .number(source)
                 .number(target)
                 .number(function)

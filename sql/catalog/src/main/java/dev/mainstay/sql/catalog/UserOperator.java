@@ -1,6 +1,5 @@
 package dev.mainstay.sql.catalog;
 
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.List;
@@ -81,8 +80,7 @@ public record UserOperator(
     }
 
     void write(CatalogFieldWriter to) {
-        to.uses(Feature.USER_OPERATORS, true)
-                .number(oid)
+        to.number(oid)
                 .number(namespace)
                 .text(name)
                 .number(owner)

@@ -46,7 +46,7 @@ public record Procedure(
     }
 
     /// Returns true for a built-in function that PostgreSQL 15 lacks. Such a function yields to a
-    /// user's function of the same name, and stored SQL may call it only after an upgrade.
+    /// user's function of the same name.
     public boolean isNewer() {
         return BuiltInProcedures.isNewer(oid);
     }

@@ -15,7 +15,6 @@ public final class KeyOrder implements Comparator<KeyOrder.Cut> {
     /// A place between keys: just before, or just after, all keys that begin with `prefix`. The
     /// bounds of a range partition are such places, and so are the ends of what a query asks for.
     public record Cut(List<Object> prefix, boolean isAfter) {
-        public static final Cut FIRST = new Cut(List.of(), false);
         public static final Cut LAST = new Cut(List.of(), true);
     }
 

@@ -19,9 +19,6 @@ public interface Backend {
     /// Returns SYSTEM_USER: the authentication method and the identity that it has proven, or null.
     @Nullable String systemUser();
 
-    /// Returns false until an upgrade is finished: clients can connect only to the first database.
-    boolean allowsSeveralDatabases();
-
     /// Returns whether the client has connected with `replication=database`.
     boolean isReplication();
 

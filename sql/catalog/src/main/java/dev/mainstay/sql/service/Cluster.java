@@ -179,7 +179,7 @@ public interface Cluster {
     /// @param commit the commit of its build; null if it is unknown
     /// @param votes false for a replica, which no majority needs
     /// @param sender the process that replicates to it, if this node does
-    /// @param intake null if it has not reported, because it is down or runs an older release
+    /// @param intake null if it has not reported, because it is down
     /// @param upstream the node that it pulls from, or empty if it has none now; null for a member
     ///   that the leader replicates to
     record Node(

@@ -27,7 +27,6 @@ import dev.mainstay.sql.service.Cluster;
 import dev.mainstay.sql.service.Progress;
 import dev.mainstay.sql.service.UserIdentity;
 import dev.mainstay.sql.table.rewrite.TableRewrite;
-import dev.mainstay.statemachine.Feature;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -154,24 +153,14 @@ public final class DdlStatement {
         }
     }
 
-    public boolean allows(Feature feature) {
-        return context.transactions().store().allows(feature);
-    }
-
     /// Returns a deparser for the SQL that this statement stores.
     public Deparser deparser() {
-        return Deparser.forStorage(view(), allows(Feature.FIELD_NAMES))
-                .checkingNewerSql(this::requireNewerSql);
-    }
-
-    /// Throws 55000 while a member cannot read definitions with SQL that PostgreSQL 15 lacks.
-    public void requireNewerSql() {
-        context.transactions().store().require(Feature.NEWER_SQL);
+        return Deparser.forStorage(view());
     }
 
     /// Returns a deparser for stored SQL that was analyzed in the catalog `before` a rename.
     public Deparser deparser(CatalogView before) {
-        return Deparser.afterRenaming(before, view(), allows(Feature.FIELD_NAMES));
+        return Deparser.afterRenaming(before, view());
     }
 
     public UserIdentity identity() {
@@ -180,7 +169,7 @@ public final class DdlStatement {
 
     /// Returns whether an identity column that this statement defines binds the partitions.
     public boolean bindsPartitions() {
-        return backend().ddlRules().isAtLeast(DdlRules.V17) && allows(Feature.PARTITION_IDENTITY);
+        return backend().ddlRules().isAtLeast(DdlRules.V17);
     }
 
     public Backend backend() {
@@ -227,11 +216,7 @@ public final class DdlStatement {
     }
 
     public int role(String name) {
-        int oid = view().requireRole(name).oid();
-        if (BuiltInObjects.isNewerRole(oid)) {
-            context.transactions().store().require(Feature.NEWER_PRIVILEGES);
-        }
-        return oid;
+        return view().requireRole(name).oid();
     }
 
     public int role(RoleSpec spec) {
@@ -314,11 +299,6 @@ public final class DdlStatement {
     /// temporary schema, else 0.
     public long session(int namespace) {
         return namespace == context.catalog().temporaryNamespace() ? namespace : 0;
-    }
-
-    /// Returns the key version for a new index: the newest that every member can read.
-    public int keyVersion() {
-        return allows(Feature.MORE_KEY_TYPES) ? 1 : 0;
     }
 
     /// The result of a name look-up: a relation, or an index with its table.

@@ -3,26 +3,21 @@ package dev.mainstay.sql.ddl;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.KeyVersions;
 import dev.mainstay.sql.row.KeyDecoder;
-import dev.mainstay.statemachine.Feature;
 
 /// Chooses the storage number and the form of the entries of an index that is to be built.
 public final class IndexStorage {
 
     private IndexStorage() {}
 
-    /// Returns the index with an empty storage, whose entries will have the newest form that every
-    /// member can maintain.
+    /// Returns the index with an empty storage, whose entries will have the newest form.
     public static Index withNew(Index index, int number, DdlStatement ddl) {
         return index.withStorage(number)
-                .withHasRecords(ddl.allows(Feature.ENTRY_RECORDS) && index.isComputed())
+                .withHasRecords(index.isComputed())
                 .withStoredFrom(storedFrom(index, ddl));
     }
 
     private static int storedFrom(Index index, DdlStatement ddl) {
-        if (index.included().isEmpty()
-                || !index.isBtree()
-                || index.holdsRows()
-                || !ddl.allows(Feature.INCLUDED_VALUES)) {
+        if (index.included().isEmpty() || !index.isBtree() || index.holdsRows()) {
             return 0;
         }
         return 1
@@ -48,7 +43,7 @@ public final class IndexStorage {
                 index.parts().stream()
                         .map(part ->
                                 KeyVersions.isOutdated(part, ddl.view())
-                                        ? part.renewed(ddl.keyVersion())
+                                        ? part.renewed(KeyVersions.NEWEST)
                                         : part)
                         .toList();
         return index.withParts(parts).withIsReady(true).withIsValid(true);

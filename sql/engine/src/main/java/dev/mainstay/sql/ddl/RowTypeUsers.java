@@ -70,23 +70,6 @@ public final class RowTypeUsers {
         return !column.isDropped() && uses(column.type());
     }
 
-    /// Returns whether the column contains values of the type within a domain that is an element of
-    /// an array or a field of a row.
-    public boolean isUsedByNestedDomain(Column column) {
-        return !column.isDropped() && hasNestedDomain(column.type(), false);
-    }
-
-    private boolean hasNestedDomain(int oid, boolean isNested) {
-        var type = ddl.view().type(oid);
-        if (type == null) {
-            return false;
-        }
-        if (type.kind() == TypeKind.DOMAIN) {
-            return isNested ? uses(oid) : hasNestedDomain(type.base(), false);
-        }
-        return parts(type).anyMatch(part -> hasNestedDomain(part, true));
-    }
-
     private static SqlException refusal(RelationDraft relation, String column) {
         boolean isType = relation.kind == RelationKind.COMPOSITE_TYPE;
         return SqlErrors.notSupported(

@@ -15,7 +15,6 @@ import dev.mainstay.sql.parse.Parser;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.routine.RoutineExecutor;
 import dev.mainstay.sql.type.Oids;
-import dev.mainstay.statemachine.Feature;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -29,7 +28,6 @@ public final class StandardBody {
     private final DdlStatement ddl;
     private final Routine routine;
     private final List<Reference> references = new ArrayList<>();
-    private boolean writes;
 
     /// @param routine supplies the parameters that the body may name
     public StandardBody(DdlStatement ddl, Routine routine) {
@@ -53,9 +51,6 @@ public final class StandardBody {
         var queries = new ArrayList<Query>();
         for (var statement : body) {
             queries.add(analyze(plannable(statement)));
-        }
-        if (writes) {
-            ddl.context.transactions().require(Feature.WRITING_BODIES);
         }
         return write(queries, false, deparser);
     }
@@ -111,10 +106,6 @@ public final class StandardBody {
                                 RoutineExecutor.parameters(routine, ddl.view()))
                         .withSchemas(ddl.analyzer().schemas());
         var query = Analyzer.forDefinitions(context).analyze(statement);
-        writes |=
-                query.command != Query.Command.SELECT
-                        || query.ctes.stream()
-                                .anyMatch(cte -> cte.query().command != Query.Command.SELECT);
         references.addAll(QueryReferences.of(query, ddl.view()));
         return query;
     }

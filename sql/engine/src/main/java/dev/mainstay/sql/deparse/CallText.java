@@ -17,7 +17,7 @@ final class CallText {
 
     static void function(SqlWriter out, Expr.FunctionCall call) {
         if (SqlJsonCalls.form(call) != null) {
-            SqlJsonSyntax.write(new SqlJsonText(out.requireNewerSql()), call);
+            SqlJsonSyntax.write(new SqlJsonText(out), call);
             return;
         }
         var procedure = ProcedureCatalog.get(out.catalog(), call.function());
@@ -34,9 +34,6 @@ final class CallText {
         if (notation == null) {
             arguments(out, arguments, call.isVariadic());
         } else {
-            if (!notation.named().isEmpty() && procedure.hasNewerNames()) {
-                out.requireNewerSql();
-            }
             writtenArguments(out, call, notation, procedure.inputNames());
         }
         out.add(")");
@@ -54,12 +51,9 @@ final class CallText {
     }
 
     private static SqlWriter name(SqlWriter out, Procedure procedure) {
-        if (procedure.isNewer()) {
-            out.requireNewerSql();
-        }
         out.add(out.names.objects().procedure(procedure));
         if (out.style.isExact() && out.catalog().routine(procedure.oid()) != null) {
-            // The comment binds the call to this overload. Older builds skip it.
+            // The comment binds the call to this overload.
             out.add("/*oid " + Integer.toUnsignedString(procedure.oid()) + "*/");
         }
         return out;

@@ -1,9 +1,7 @@
 package dev.mainstay.sql.deparse;
 
-import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Expr.Form;
-import dev.mainstay.sql.query.ExprTree;
 import org.jspecify.annotations.Nullable;
 
 /// A uniform view of all nodes that are casts: by a function, a relabeling, or text.
@@ -27,19 +25,6 @@ record CastNode(Expr argument, int type, int typmod, boolean isImplicit) {
 
     private static CastNode of(Expr argument, Expr cast, Form form) {
         return new CastNode(argument, cast.type(), cast.typmod(), form == Form.IMPLICIT_CAST);
-    }
-
-    /// Returns whether a cast of a value or of its elements calls a function that PostgreSQL 15
-    /// lacks.
-    static boolean callsNewerFunction(Expr cast) {
-        if (cast instanceof Expr.CoerceArray array) {
-            return ExprTree.contains(array.element(), CastNode::callsNewerFunction);
-        }
-        var builtIn =
-                cast instanceof Expr.FunctionCall call
-                        ? BuiltInProcedures.of(call.function())
-                        : null;
-        return builtIn != null && builtIn.isNewer();
     }
 
     static Expr withoutImplicit(Expr expression) {

@@ -80,7 +80,7 @@ final class ColumnAliases {
     /// table or view has the field names of its type.
     List<String> fields(int entry) {
         var range = query.range.get(entry - 1);
-        if (!catalog.keepsFieldNames() || DeparseLevel.relation(range) != 0) {
+        if (!catalog.objects().isForStorage || DeparseLevel.relation(range) != 0) {
             return List.of();
         }
         var own = range.columns();

@@ -10,26 +10,24 @@ import org.jspecify.annotations.Nullable;
 /// Looks up the current names of the objects that deparsed SQL refers to.
 ///
 /// @param before the catalog in which the SQL was analyzed; an older one after a rename
-/// @param keepsFieldNames whether the text may give field names after column aliases
 /// @param own a relation that is not in the catalog yet, or is there in an older version
 /// @param function the function whose body is deparsed, or null
 record CurrentNames(
         ObjectNameText objects,
         CatalogView before,
-        boolean keepsFieldNames,
         @Nullable Relation own,
         @Nullable Routine function) {
 
-    CurrentNames(ObjectNameText objects, CatalogView before, boolean keepsFieldNames) {
-        this(objects, before, keepsFieldNames, null, null);
+    CurrentNames(ObjectNameText objects, CatalogView before) {
+        this(objects, before, null, null);
     }
 
     CurrentNames with(@Nullable Relation relation) {
-        return new CurrentNames(objects, before, keepsFieldNames, relation, function);
+        return new CurrentNames(objects, before, relation, function);
     }
 
     CurrentNames ofFunction(Routine routine) {
-        return new CurrentNames(objects, before, keepsFieldNames, own, routine);
+        return new CurrentNames(objects, before, own, routine);
     }
 
     /// Returns the name of parameter `number` (from 1) in the function's body.

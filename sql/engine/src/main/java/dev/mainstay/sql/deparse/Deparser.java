@@ -20,30 +20,12 @@ public final class Deparser {
     /// True for the text of a new definition, whose depth is limited.
     private final boolean isLimited;
 
-    /// Runs before a form or function that PostgreSQL 15 lacks is written, and may refuse it.
-    private final Runnable newerSqlCheck;
-
     /// Returns a deparser for the body of a function, which writes parameters by name.
     public Deparser ofFunction(Routine routine) {
-        return new Deparser(names.ofFunction(routine), formats, style, isLimited, newerSqlCheck);
-    }
-
-    /// Returns a deparser that runs `check` wherever it writes SQL that PostgreSQL 15 lacks.
-    public Deparser checkingNewerSql(Runnable check) {
-        return new Deparser(names, formats, style, isLimited, check);
+        return new Deparser(names.ofFunction(routine), formats, style, isLimited);
     }
 
     private Deparser(CurrentNames names, Formats formats, DeparseStyle style, boolean isLimited) {
-        this(names, formats, style, isLimited, () -> {});
-    }
-
-    private Deparser(
-            CurrentNames names,
-            Formats formats,
-            DeparseStyle style,
-            boolean isLimited,
-            Runnable newerSqlCheck) {
-        this.newerSqlCheck = newerSqlCheck;
         this.isLimited = isLimited;
         this.names = names;
         this.formats = formats;
@@ -52,17 +34,14 @@ public final class Deparser {
 
     /// Returns a deparser for SQL that the catalog stores. Its names do not depend on the search
     /// path. It throws 54001 for a definition that nests too deeply.
-    ///
-    /// @param keepsFieldNames whether every member of the cluster reads field names in stored SQL
-    public static Deparser forStorage(CatalogView catalog, boolean keepsFieldNames) {
-        var names = afterRenaming(catalog, catalog, keepsFieldNames).names;
+    public static Deparser forStorage(CatalogView catalog) {
+        var names = afterRenaming(catalog, catalog).names;
         return new Deparser(names, Formats.DEFAULT, DeparseStyle.STORED, true);
     }
 
     /// Returns a deparser for stored SQL that was analyzed in the catalog `before` a rename.
-    public static Deparser afterRenaming(
-            CatalogView before, CatalogView after, boolean keepsFieldNames) {
-        var names = new CurrentNames(new ObjectNameText(after, true), before, keepsFieldNames);
+    public static Deparser afterRenaming(CatalogView before, CatalogView after) {
+        var names = new CurrentNames(new ObjectNameText(after, true), before);
         return new Deparser(names, Formats.DEFAULT, DeparseStyle.STORED, false);
     }
 
@@ -75,7 +54,7 @@ public final class Deparser {
     /// Returns a deparser for display of SQL that was analyzed in the catalog `before` a rename.
     public static Deparser forUsers(
             CatalogView before, CatalogView after, Formats formats, DeparseStyle style) {
-        var names = new CurrentNames(new ObjectNameText(after, false), before, false);
+        var names = new CurrentNames(new ObjectNameText(after, false), before);
         return new Deparser(names, formats, style, false);
     }
 
@@ -83,7 +62,7 @@ public final class Deparser {
     public String expression(Expr expression, @Nullable Relation relation) {
         return StatementErrors.guardDepth(() -> {
             var own = names.with(relation);
-            var writer = new SqlWriter(own, formats, style, isLimited, newerSqlCheck);
+            var writer = new SqlWriter(own, formats, style, isLimited);
             if (relation != null) {
                 writer.enter(DeparseLevel.of(own, relation));
             }
@@ -94,7 +73,7 @@ public final class Deparser {
 
     /// Writes a constant without its type.
     String literal(Expr.Const constant) {
-        var writer = new SqlWriter(names, formats, style, isLimited, newerSqlCheck);
+        var writer = new SqlWriter(names, formats, style, isLimited);
         LiteralText.write(writer, constant, LiteralText.Label.NEVER);
         return writer.text();
     }
@@ -102,7 +81,7 @@ public final class Deparser {
     /// Deparses the WHEN condition of a trigger.
     public String triggerCondition(Expr expression, Relation table) {
         return StatementErrors.guardDepth(() -> {
-            var writer = new SqlWriter(names, formats, style, isLimited, newerSqlCheck);
+            var writer = new SqlWriter(names, formats, style, isLimited);
             writer.enterTrigger(DeparseLevel.ofTrigger(names, table));
             ExpressionText.write(writer, expression, false);
             return writer.text();
@@ -121,7 +100,7 @@ public final class Deparser {
     /// @param columns the names for the result columns; empty to keep the query's own
     public String query(Query query, List<String> columns) {
         return StatementErrors.guardDepth(() -> {
-            var writer = new SqlWriter(names, formats, style, isLimited, newerSqlCheck);
+            var writer = new SqlWriter(names, formats, style, isLimited);
             writer.beginView();
             var names = columns.isEmpty() ? QueryText.names(query) : columns;
             QueryText.write(writer, query, names, true);
@@ -132,7 +111,7 @@ public final class Deparser {
     /// Deparses a statement in the body of a function.
     public String statement(Query query) {
         return StatementErrors.guardDepth(() -> {
-            var writer = new SqlWriter(names, formats, style, isLimited, newerSqlCheck);
+            var writer = new SqlWriter(names, formats, style, isLimited);
             writer.indent(1);
             QueryText.write(writer, query, QueryText.names(query), false);
             return writer.text();

@@ -153,9 +153,6 @@ final class ExpressionText {
 
     private static void cast(SqlWriter out, Expr expression, CastNode cast, boolean showsImplicit) {
         var argument = cast.argument();
-        if (CastNode.callsNewerFunction(expression)) {
-            out.requireNewerSql();
-        }
         if (cast.isImplicit() && (!showsImplicit || mustStayImplicit(out, expression))) {
             if (expression instanceof Expr.CoerceToDomain) {
                 write(out, argument, false);

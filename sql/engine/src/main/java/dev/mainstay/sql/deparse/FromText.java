@@ -76,7 +76,7 @@ final class FromText {
             out.add(entry instanceof RangeEntry.Table table && table.isOnly() ? "ONLY " : "");
             var found = out.names.relation(relation);
             if (out.names.objects().marksShape(found)) {
-                out.requireNewerSql().add(Shape18.SCHEMA + "." + found.name());
+                out.add(Shape18.SCHEMA + "." + found.name());
             } else {
                 out.add(out.names.qualified(found, isCte(found.name())));
             }

@@ -1,7 +1,6 @@
 package dev.mainstay.sql.deparse;
 
 import dev.mainstay.sql.query.Expr;
-import dev.mainstay.sql.type.NewerValue;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgRecord;
@@ -28,9 +27,6 @@ final class LiteralText {
         } else {
             var text = text(out, constant.type(), value);
             isPlain = isPlain(constant, text);
-            if (NewerValue.isIn(value)) {
-                out.requireNewerSql();
-            }
             if (constant.type() == Oids.BOOL) {
                 out.add(text.equals("t") ? "true" : "false");
             } else if (isPlain && constant.type() != Oids.UNKNOWN) {

@@ -63,7 +63,7 @@ final class ModifyText {
     }
 
     private void alias(String usual, int entry, StringJoiner aliases) {
-        var name = entry == 0 ? usual : String.valueOf(out.requireNewerSql().query().table(entry));
+        var name = entry == 0 ? usual : String.valueOf(out.query().table(entry));
         // In stored SQL, only an explicit alias wins over a parameter of the same name.
         if (!name.equals(usual) || (entry != 0 && out.style.isExact())) {
             aliases.add(usual.toUpperCase(Locale.ROOT) + " AS " + out.names.objects().quote(name));
@@ -228,11 +228,6 @@ final class ModifyText {
         condition(" ON ", 2, join.condition());
         boolean hasBySource =
                 query.mergeActions.stream().anyMatch(action -> !action.match().hasSource());
-        if (hasBySource
-                || !query.returning.isEmpty()
-                || query.range.get(query.resultEntry - 1) instanceof RangeEntry.Subquery) {
-            out.requireNewerSql();
-        }
         for (var action : query.mergeActions) {
             out.clause(" WHEN ", 2);
             out.add(

@@ -22,7 +22,7 @@ public final class ObjectNameText {
     private static final int PG_CATALOG = 11;
 
     private final CatalogView catalog;
-    private final boolean isForStorage;
+    final boolean isForStorage;
 
     /// @param isForStorage whether names must not depend on the search path
     public ObjectNameText(CatalogView catalog, boolean isForStorage) {

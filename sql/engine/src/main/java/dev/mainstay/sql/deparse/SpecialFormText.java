@@ -34,7 +34,7 @@ final class SpecialFormText {
                 out.add("(");
                 operand(arguments.size() - 1);
                 if (arguments.size() == 1) {
-                    out.requireNewerSql().add(" AT LOCAL");
+                    out.add(" AT LOCAL");
                 } else {
                     out.add(" AT TIME ZONE ");
                     operand(0);

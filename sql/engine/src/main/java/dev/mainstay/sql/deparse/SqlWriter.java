@@ -1,7 +1,6 @@
 package dev.mainstay.sql.deparse;
 
 import dev.mainstay.sql.catalog.CatalogView;
-import dev.mainstay.sql.catalog.Collation;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
@@ -33,7 +32,6 @@ final class SqlWriter {
     private int indent;
     private int depth;
     private final boolean isLimited;
-    private final Runnable newerSqlCheck;
     private @Nullable DeparseLevel level;
     private List<String> reserved = List.of();
 
@@ -44,24 +42,11 @@ final class SqlWriter {
     private boolean omitsOnlyTable;
 
     /// @param isLimited true to enforce [Nesting#DEFINITION]
-    SqlWriter(
-            CurrentNames names,
-            Formats formats,
-            DeparseStyle style,
-            boolean isLimited,
-            Runnable newerSqlCheck) {
-        this.newerSqlCheck = newerSqlCheck;
+    SqlWriter(CurrentNames names, Formats formats, DeparseStyle style, boolean isLimited) {
         this.isLimited = isLimited;
         this.names = names;
         this.formats = formats;
         this.style = style;
-    }
-
-    /// Announces a form that PostgreSQL 15 lacks. Throws 55000 if the text is to be stored while a
-    /// member of the cluster cannot read such forms.
-    SqlWriter requireNewerSql() {
-        newerSqlCheck.run();
-        return this;
     }
 
     /// Begins to write a part that is so many levels deeper. [#ascend] ends the part.
@@ -276,9 +261,6 @@ final class SqlWriter {
     }
 
     void collate(int collation) {
-        if (Collation.isNewer(collation)) {
-            requireNewerSql();
-        }
         add(" COLLATE " + names.objects().collation(collation));
     }
 

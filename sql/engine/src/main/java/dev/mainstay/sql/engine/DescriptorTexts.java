@@ -185,7 +185,7 @@ final class DescriptorTexts implements StoredSqlDisplay, ObjectDescriber {
             var parent = InheritanceTree.partitionedParent(catalog, table);
             if (parent != null) {
                 conditions.addAll(
-                        new PartitionText(catalog, Deparser.forStorage(catalog, false), parent)
+                        new PartitionText(catalog, Deparser.forStorage(catalog), parent)
                                 .conditions(requireNonNull(table.inheritance().bound())));
             }
         }

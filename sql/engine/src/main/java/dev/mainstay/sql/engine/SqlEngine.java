@@ -12,7 +12,6 @@ import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.ExpressionLocations;
 import dev.mainstay.sql.ast.SessionStmt;
 import dev.mainstay.sql.ast.SessionStmt.ExplainStmt;
-import dev.mainstay.sql.ast.Statement;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.ast.TableStmt;
 import dev.mainstay.sql.ast.TypeName;
@@ -100,7 +99,6 @@ import dev.mainstay.sql.table.scan.RowChangeTexts;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.type.TypeNames;
 import dev.mainstay.sql.undo.SessionUndo;
-import dev.mainstay.statemachine.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -504,8 +502,6 @@ public final class SqlEngine implements Engine {
                     phases.run(() -> DdlExecutor.compact(table.oid(), null, ddl.get()));
                 }
             }
-            case Statement _ when !transactions.store().allows(Feature.CONCURRENT_INDEXES) ->
-                    executeDdl(source, first);
             case TableStmt.AlterTableStmt detach -> ConcurrentDetach.run(detach, phases, ddl);
             default -> new ConcurrentIndexes(phases, ddl).run(source.statement());
         }

@@ -38,7 +38,6 @@ import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.sql.type.IdentifierQuoting;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
-import dev.mainstay.statemachine.Feature;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -168,11 +167,7 @@ public final class AnalyzeTables {
             }
             boolean isSampled = !hasWritten && isTooLargeToScan(table);
             var statistics = statistics(table, before, isSampled);
-            editor.put(
-                    transactions.store().allows(Feature.AUTO_ANALYZE)
-                            ? statistics.after(
-                                    before.statistics(table.oid()), table.storage(), false)
-                            : statistics);
+            editor.put(statistics.after(before.statistics(table.oid()), table.storage(), false));
             // ANALYZE's own scans must not count as sequential scans, which hint at a missing
             // index.
             own.forEach((kind, count) ->
@@ -207,7 +202,6 @@ public final class AnalyzeTables {
                                                         () -> scan(table, subjects))
                                                 .withIndexes(
                                                         expressions(
-                                                                transactions,
                                                                 transaction,
                                                                 table,
                                                                 catalog,
@@ -246,19 +240,13 @@ public final class AnalyzeTables {
                         catalog,
                         subjects,
                         now);
-        return statistics.withIndexes(expressions(transactions, transaction, table, catalog, true));
+        return statistics.withIndexes(expressions(transaction, table, catalog, true));
     }
 
     private static List<TableStatistics.OfIndex> expressions(
-            TransactionManager transactions,
-            Transaction transaction,
-            Relation table,
-            CatalogView catalog,
-            boolean isSampled) {
-        return transactions.store().allows(Feature.AUTO_ANALYZE)
-                ? new ExpressionSampler(transactions.store(), transaction, isSampled)
-                        .statistics(table, catalog)
-                : List.of();
+            Transaction transaction, Relation table, CatalogView catalog, boolean isSampled) {
+        return new ExpressionSampler(transaction.store(), transaction, isSampled)
+                .statistics(table, catalog);
     }
 
     static boolean isStored(Relation relation) {

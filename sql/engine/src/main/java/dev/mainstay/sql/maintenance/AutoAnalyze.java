@@ -24,7 +24,6 @@ import dev.mainstay.sql.table.layout.TableLayout;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.type.Formats;
-import dev.mainstay.statemachine.Feature;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -74,7 +73,7 @@ public final class AutoAnalyze {
     /// @param failures receives each table or database that could not be analyzed, and why
     public void run(BiConsumer<String, SqlException> failures) {
         var databases = sessions.currentCatalog().databases();
-        if (!isOn() || !transactions.store().allows(Feature.AUTO_ANALYZE)) {
+        if (!isOn()) {
             return;
         }
         tables.countChanges();

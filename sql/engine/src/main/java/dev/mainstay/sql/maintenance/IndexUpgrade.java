@@ -14,7 +14,6 @@ import dev.mainstay.sql.session.client.DiscardingClient;
 import dev.mainstay.sql.session.startup.InternalSession;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.type.IdentifierQuoting;
-import dev.mainstay.statemachine.Feature;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -75,10 +74,8 @@ public final class IndexUpgrade {
 
     private Map<IndexId, Failure> failures = new HashMap<>();
 
-    /// The epoch of the last catalog that left nothing to do, and whether it allowed records.
+    /// The epoch of the last catalog that left nothing to do.
     private long cleanEpoch = -1;
-
-    private boolean allowedRecords;
 
     /// The calls of [#isNeeded] that will not look at a changed catalog.
     private int skipped;
@@ -91,16 +88,12 @@ public final class IndexUpgrade {
     /// Whether [#run] has work to do, or a failure to throw.
     public boolean isNeeded() {
         long epoch = sessions.currentCatalog().epoch();
-        boolean allowsRecords = transactions.store().allows(Feature.ENTRY_RECORDS);
-        if ((epoch == cleanEpoch || --skipped >= 0) && allowsRecords == allowedRecords) {
+        if (epoch == cleanEpoch || --skipped >= 0) {
             return false;
         }
         skipped = 0;
         int relations = 0;
-        var changed =
-                ChangedDatabases.since(
-                        allowsRecords == allowedRecords ? Math.max(0, cleanEpoch) : 0,
-                        transactions);
+        var changed = ChangedDatabases.since(Math.max(0, cleanEpoch), transactions);
         for (var each = catalogs(changed::contains).iterator(); each.hasNext(); ) {
             var catalog = each.next();
             if (!pending(catalog).isEmpty()) {
@@ -111,7 +104,6 @@ public final class IndexUpgrade {
         skipped = relations / RELATIONS_PER_CALL;
         failures.clear();
         cleanEpoch = epoch;
-        allowedRecords = allowsRecords;
         return false;
     }
 
@@ -124,21 +116,19 @@ public final class IndexUpgrade {
 
     /// Returns the indexes to drop, and then those to rebuild.
     private List<Index> pending(CatalogSnapshot catalog) {
-        boolean allowsRecords = transactions.store().allows(Feature.ENTRY_RECORDS);
         var found = new ArrayList<>(KeyVersions.outdated(catalog));
         for (var table : catalog.relations()) {
             if (table.session() != 0 || table.isPartitioned()) {
                 continue;
             }
             // After a final failure a copy belongs to the operator's REINDEX, which may still run.
-            if (allowsRecords
-                    && table.indexes().stream().noneMatch(index -> isGivenUp(catalog, index))) {
+            if (table.indexes().stream().noneMatch(index -> isGivenUp(catalog, index))) {
                 found.addAll(0, leftCopies(table));
             }
             for (var index : table.indexes()) {
                 boolean isOld =
                         index.isValid()
-                                ? allowsRecords && index.mayHaveStaleEntries()
+                                ? index.mayHaveStaleEntries()
                                 : index.isReady()
                                         && !index.isCopy()
                                         && KeyVersions.hasFaultyKeys(index, catalog);

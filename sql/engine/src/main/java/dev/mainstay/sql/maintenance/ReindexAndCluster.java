@@ -25,7 +25,6 @@ import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.service.Phases;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.lock.LockWait;
-import dev.mainstay.statemachine.Feature;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -129,7 +128,7 @@ public final class ReindexAndCluster {
             var index = index(statement, table);
             if (isBuiltIn(table)) {
                 continue;
-            } else if (isConcurrent && transaction.store().allows(Feature.CONCURRENT_INDEXES)) {
+            } else if (isConcurrent) {
                 new ConcurrentIndexes(phases, ddl).reindex(table.oid(), index);
             } else {
                 each.run(() -> DdlExecutor.reindex(table.oid(), index, ddl.get()));

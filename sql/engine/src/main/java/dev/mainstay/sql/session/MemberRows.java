@@ -79,12 +79,9 @@ public final class MemberRows {
         };
     }
 
-    /// Returns the role of a `pg_stat_activity` row. Members of older builds send only its name.
+    /// Returns the role of a `pg_stat_activity` row.
     public static @Nullable Role roleOf(
             Map<String, ? extends @Nullable Object> row, CatalogView catalog) {
-        if (row.get("usesysid") instanceof Long oid) {
-            return catalog.role(oid.intValue());
-        }
-        return row.get("usename") instanceof String name ? catalog.role(name) : null;
+        return row.get("usesysid") instanceof Long oid ? catalog.role(oid.intValue()) : null;
     }
 }

@@ -21,8 +21,6 @@ public record RunningStatement(
 
     public static final short[] TEXT = {};
 
-    static final Rows NO_ROWS = Listed.NONE;
-
     /// Returns a statement that has already finished.
     public static RunningStatement done(String tag) {
         return new RunningStatement(null, Listed.NONE, tag, false, TEXT);

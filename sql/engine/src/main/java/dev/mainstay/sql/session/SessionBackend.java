@@ -6,7 +6,6 @@ import dev.mainstay.sql.service.Backend;
 import dev.mainstay.sql.service.Cluster;
 import dev.mainstay.sql.setting.Setting;
 import dev.mainstay.sql.setting.SettingList;
-import dev.mainstay.statemachine.Feature;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
@@ -42,11 +41,6 @@ public final class SessionBackend implements Backend {
     @Override
     public boolean isReplication() {
         return context.replication != null;
-    }
-
-    @Override
-    public boolean allowsSeveralDatabases() {
-        return context.node.transactions().store().allows(Feature.DATABASES);
     }
 
     @Override

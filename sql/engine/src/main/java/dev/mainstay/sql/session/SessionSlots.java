@@ -17,7 +17,6 @@ import dev.mainstay.sql.txn.ChangeRecord;
 import dev.mainstay.sql.txn.SlotLock;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.txn.store.Recency;
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.Position;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.support.Deadline;
@@ -174,7 +173,6 @@ public final class SessionSlots implements ReplicationSlots {
     @Override
     public long emit(boolean isTransactional, String prefix, byte[] content) {
         context.modes.checkNotStandby("pg_logical_emit_message()");
-        transactions().require(Feature.CHANGE_LOGS);
         var message = new ChangeRecord.Message(isTransactional, prefix, content);
         if (isTransactional) {
             return LogicalMessages.add(context.transaction(), message);
@@ -201,9 +199,6 @@ public final class SessionSlots implements ReplicationSlots {
         if (slot.plugin() != null) {
             LogicalDecoder.checkPlugin(slot.plugin());
         }
-        if (slot.plugin() != null || slot.isTemporary()) {
-            transactions().require(Feature.LOGICAL_REPLICATION);
-        }
         if (locks.containsKey(name) || !tryLock(name, false)) {
             throw SlotStore.exists(name);
         }
@@ -218,13 +213,9 @@ public final class SessionSlots implements ReplicationSlots {
         }
     }
 
-    private void checkFailover(Definition slot) {
-        if (slot.isFailover()) {
-            if (slot.isTemporary()) {
-                throw SqlErrors.notSupported(
-                        "cannot enable failover for a temporary replication slot");
-            }
-            transactions().require(Feature.NEWER_REPLICATION);
+    private static void checkFailover(Definition slot) {
+        if (slot.isFailover() && slot.isTemporary()) {
+            throw SqlErrors.notSupported("cannot enable failover for a temporary replication slot");
         }
     }
 

@@ -24,7 +24,6 @@ import dev.mainstay.sql.session.statistics.SubscriptionStatus;
 import dev.mainstay.sql.setting.SettingRules;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.txn.store.Recency;
-import dev.mainstay.statemachine.Feature;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -120,11 +119,6 @@ public final class Sessions implements Backends, AutoCloseable {
         return node;
     }
 
-    /// Returns whether every member forwards a cancel request whose key has more than four bytes.
-    public boolean allowsLongCancelKeys() {
-        return transactions.store().allows(Feature.LONG_CANCEL_KEYS);
-    }
-
     /// Opens a session for an authenticated user. Fails with 53300 if there are too many sessions,
     /// and with 3D000 if the database does not exist.
     public Session open(Login login, SessionClient client) {
@@ -155,9 +149,6 @@ public final class Sessions implements Backends, AutoCloseable {
         var now = currentCatalog();
         int role = login.role() != 0 ? login.role() : roleOf(login.user(), now);
         int oid = now.requireDatabase(login.database()).oid();
-        if (oid != BuiltInObjects.FIRST_DATABASE && login.address() != null) {
-            transactions.require(Feature.DATABASES);
-        }
         while (true) {
             int number = sequence.incrementAndGet() & ((1 << SEQUENCE_BITS) - 1);
             int processId = node << SEQUENCE_BITS | number;

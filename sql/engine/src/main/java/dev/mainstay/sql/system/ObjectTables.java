@@ -77,10 +77,7 @@ final class ObjectTables {
 
     static void databases(SystemScan request) {
         var catalog = request.catalog();
-        // During an upgrade, pg_dumpall and `vacuumdb --all` must skip the templates.
-        boolean allowsSeveral = request.env().session().backend().allowsSeveralDatabases();
         for (var database : catalog.databases()) {
-            boolean isUsable = allowsSeveral || database.oid() == BuiltInObjects.FIRST_DATABASE;
             var grants = catalog.grants(BuiltInObjects.CLASS_DATABASE, database.oid(), 0);
             boolean isIcu = database.icuLocale() != null;
             boolean isBuiltin = !isIcu && database.hasFullCase();
@@ -95,7 +92,7 @@ final class ObjectTables {
                                             ? Collation.ICU
                                             : isBuiltin ? Collation.BUILTIN : Collation.LIBC)
                             .flag(database.isTemplate())
-                            .flag(isUsable && database.allowsConnections())
+                            .flag(database.allowsConnections())
                             .int4(database.connectionLimit())
                             .oid(3)
                             .oid(1)

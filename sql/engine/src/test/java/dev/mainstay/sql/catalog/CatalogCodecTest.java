@@ -1,17 +1,14 @@
 package dev.mainstay.sql.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.fail;
 
 import dev.mainstay.sql.kind.AclKind;
 import dev.mainstay.sql.kind.ParallelSafety;
 import dev.mainstay.sql.kind.ParameterMode;
 import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.kind.Volatility;
-import dev.mainstay.statemachine.Feature;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +64,7 @@ class CatalogCodecTest {
         for (var list : objects) {
             for (var object : list) {
                 var key = object.key().toByteArray();
-                assertThat(CatalogCodec.decode(key, CatalogCodec.encode(object, _ -> {}), 0))
+                assertThat(CatalogCodec.decode(key, CatalogCodec.encode(object), 0))
                         .isEqualTo(object);
             }
         }
@@ -95,23 +92,18 @@ class CatalogCodecTest {
     }
 
     @Test
-    void newerFields_atTheirDefaults_needNoFeature_andTakeNoBytes() {
-        var sink =
-                new CatalogFieldWriter(feature -> fail("needs " + feature))
-                        .number(0)
-                        .since(Feature.SQL);
+    void newerFields_atTheirDefaults_takeNoBytes() {
+        var sink = new CatalogFieldWriter().number(0).section();
         sink.number(0).flag(false).text("").optional(null).numbers(List.of()).texts(Map.of());
-        assertThat(sink.uses(Feature.SQL, false).toByteArray()).containsExactly(0);
+        assertThat(sink.toByteArray()).containsExactly(0);
     }
 
     @Test
-    void aNewerField_thatIsSet_asksTheGate_alsoInANestedObject() {
-        var asked = new ArrayList<Feature>();
+    void aNewerField_thatIsSet_isWritten_alsoInANestedObject() {
         var bytes =
-                new CatalogFieldWriter(asked::add)
-                        .list(List.of(""), (to, text) -> to.since(Feature.SQL).optional(text))
+                new CatalogFieldWriter()
+                        .list(List.of(""), (to, text) -> to.section().optional(text))
                         .toByteArray();
-        assertThat(asked).containsExactly(Feature.SQL);
         assertThat(bytes).containsExactly(1, 2, 1, 0);
     }
 
@@ -139,6 +131,6 @@ class CatalogCodecTest {
         var hex = HexFormat.of();
         return hex.formatHex(object.key().bytes())
                 + "="
-                + hex.formatHex(CatalogCodec.encode(object, feature -> fail("needs " + feature)));
+                + hex.formatHex(CatalogCodec.encode(object));
     }
 }

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.sql.catalog.Publication.Action;
-import dev.mainstay.statemachine.Feature;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -85,19 +84,17 @@ class PublishedTableTest {
     }
 
     @Test
-    void storedPublications_needTheFeature_andKeepTheirBytes() {
-        var asked = new ArrayList<Feature>();
+    void storedPublications_keepTheirBytes() {
         var bytes = new ArrayList<String>();
         for (var object :
                 List.of(
                         publication(30_001, "p", INSERT, DELETE),
                         orders(30_001, List.of(1), "b"))) {
-            var value = CatalogCodec.encode(object, asked::add);
+            var value = CatalogCodec.encode(object);
             assertThat(CatalogCodec.decode(object.key().bytes(), value, 0)).isEqualTo(object);
             bytes.add(HexFormat.of().formatHex(value));
         }
 
-        assertThat(asked).containsExactly(Feature.LOGICAL_REPLICATION, Feature.LOGICAL_REPLICATION);
         assertThat(bytes)
                 .containsExactly(
                         "01e2d403017014000100010000", "01b2e403e2d40300c4b802010201016200");

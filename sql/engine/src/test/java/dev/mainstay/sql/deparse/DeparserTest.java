@@ -64,10 +64,9 @@ class DeparserTest {
     @Test
     void storedViews_areRead_asTheyWereWritten() {
         for (var sample : samples("views.txt")) {
-            var stored = Deparser.forStorage(CATALOG, true).query(analyze(sample.sql), List.of());
+            var stored = Deparser.forStorage(CATALOG).query(analyze(sample.sql), List.of());
             var again = analyze(stored);
-            assertThat(Deparser.forStorage(CATALOG, true).query(again, List.of()))
-                    .isEqualTo(stored);
+            assertThat(Deparser.forStorage(CATALOG).query(again, List.of())).isEqualTo(stored);
             assertThat(show(again, DeparseStyle.PLAIN)).as(stored).isEqualTo(sample.plain);
         }
     }
@@ -100,7 +99,7 @@ class DeparserTest {
                                 .column("b", Oids.TEXT)
                                 .column("c", Oids.INT4)
                                 .build());
-        var deparser = Deparser.afterRenaming(CATALOG, after, true);
+        var deparser = Deparser.afterRenaming(CATALOG, after);
 
         assertThat(deparser.query(analyze("SELECT a, t.c FROM t WHERE a > 1"), List.of()))
                 .isEqualTo("SELECT s.x AS a, s.c FROM public.s WHERE (s.x > 1)");

@@ -95,9 +95,6 @@ public final class MemoryReplica implements ReplicatedStore {
     /// Volatile: set by tests.
     private volatile int rowBytesMax = ReplicatedStore.super.rowBytesMax();
 
-    /// Volatile: set by tests.
-    private volatile int format = Feature.NEWEST_FORMAT;
-
     /// See [#loseMajority]. Guarded by itself: what was promised since.
     private final List<Held> held = new ArrayList<>();
 
@@ -169,11 +166,6 @@ public final class MemoryReplica implements ReplicatedStore {
         return transactions;
     }
 
-    /// Sets the group's format as this node sees it, as during an upgrade.
-    public void setFormat(int format) {
-        this.format = format;
-    }
-
     @Override
     public int rowBytesMax() {
         return rowBytesMax;
@@ -185,7 +177,7 @@ public final class MemoryReplica implements ReplicatedStore {
 
     @Override
     public boolean allows(Feature feature) {
-        return feature.format() <= format;
+        return true;
     }
 
     /// By which way places in the locks of the leader are had, if not directly.

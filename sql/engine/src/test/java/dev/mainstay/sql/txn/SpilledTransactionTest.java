@@ -6,10 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.spill.TempDirectory;
-import dev.mainstay.statemachine.Feature;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -268,23 +266,5 @@ class SpilledTransactionTest {
         transactions.commit(transaction);
 
         assertThat(committed()).hasSize(100).allMatch(row -> row.getValue().equals("kept"));
-    }
-
-    @Test
-    void write_isLimitedUntilTheUpgradeIsFinished() {
-        replica.setFormat(2);
-        transactions = replica.newTransactionManager();
-        var transaction = begin(Isolation.READ_COMMITTED);
-        var value = new byte[1 << 20];
-        Arrays.fill(value, (byte) 1);
-        for (int i = 0; i < 63; i++) {
-            transaction.put(key(i), value);
-        }
-
-        assertThatThrownBy(() -> transaction.put(key(63), value))
-                .hasMessage("the transaction changes too much");
-        replica.setFormat(Feature.NEWEST_FORMAT);
-        transaction.put(key(64), value);
-        transactions.rollback(transaction);
     }
 }

@@ -73,8 +73,7 @@ final class ChangeFormat {
         return layout.table();
     }
 
-    /// Returns a row's values in the order of [#columns], or null for no row. Also returns null if
-    /// a large value is gone, because the table has been dropped or truncated since.
+    /// Returns a row's values in the order of [#columns], or null for no row.
     ///
     /// @param visible the test of row level security, or null. A hidden row counts as no row
     @Nullable PgArray values(
@@ -89,10 +88,7 @@ final class ChangeFormat {
         layout.codec().decodeAll(rowKey.bytes(), row.value(), 0, all, chunks);
         for (int number : numbers) {
             if (all[number - 1] instanceof LargeValue large) {
-                all[number - 1] = large.find();
-                if (all[number - 1] == null) {
-                    return null;
-                }
+                all[number - 1] = large.value();
             }
         }
         if (visible != null && !visible.test(all)) {

@@ -10,7 +10,6 @@ import dev.mainstay.sql.txn.lock.LockWait;
 import dev.mainstay.sql.txn.lock.RowLockMode;
 import dev.mainstay.sql.txn.store.Recency;
 import dev.mainstay.sql.txn.store.ReplicatedStore;
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.mvcc.Key;
@@ -54,13 +53,10 @@ public final class ChangeLogSwitch {
     }
 
     /// Switches the logs of a transaction's database on, and keeps them on while `creation` creates
-    /// a slot. Until the cluster knows change logs, it only runs `creation`.
+    /// a slot.
     ///
     /// @param waiter the transaction that waits for the database's writers
     public <T> T whileOn(Transaction waiter, Supplier<T> creation) {
-        if (!store.allows(Feature.CHANGE_LOGS)) {
-            return creation.get();
-        }
         try (var internal = transactions.beginInternal()) {
             var holder = internal.transaction();
             var key = ChangeLogKeys.required(waiter.databaseOid()).bytes();
@@ -105,9 +101,6 @@ public final class ChangeLogSwitch {
     /// Switches the logs off where no slot needs them, and on for the slots that are older than
     /// change logs. Called on the leader.
     public void runUpkeep() {
-        if (!store.allows(Feature.CHANGE_LOGS)) {
-            return;
-        }
         var unused = new HashSet<Integer>();
         Set<Integer> incomplete;
         try (var view = store.open();

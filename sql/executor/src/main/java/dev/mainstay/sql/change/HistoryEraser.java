@@ -11,7 +11,6 @@ import dev.mainstay.sql.txn.ChangeLogKeys;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.txn.store.Recency;
 import dev.mainstay.sql.txn.store.ReplicatedStore;
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.mvcc.ChangeRows.KeyChange;
@@ -45,7 +44,6 @@ final class HistoryEraser {
 
     /// Returns the LSN at which the readable history begins afterwards.
     long run(Erasure request) {
-        store.require(Feature.ERASED_HISTORY);
         long revision;
         try (var view = store.open(Recency.STRICT)) {
             var before = request.before();

@@ -11,7 +11,6 @@ import dev.mainstay.sql.txn.lock.DatabaseKeys;
 import dev.mainstay.sql.txn.lock.LockWait;
 import dev.mainstay.sql.txn.lock.RowLockMode;
 import dev.mainstay.sql.txn.store.Recency;
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.Position;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.support.LsnText;
@@ -255,9 +254,6 @@ public final class SlotStore {
             var transaction = internal.transaction();
             transaction.keyLocks().lock(StoredSlot.FROM, RowLockMode.UPDATE, LockWait.BLOCK);
             transaction.beginStatement(true);
-            if (!transactions.store().allows(Feature.LOCK_TERMS)) {
-                transaction.readSet().expectUnchanged(StoredSlot.FROM, StoredSlot.TO);
-            }
             T answer = work.apply(transaction, transaction.snapshots().view());
             internal.commit();
             return answer;

@@ -9,10 +9,8 @@ import dev.mainstay.sql.table.layout.TableLayout;
 import dev.mainstay.sql.txn.BeforeImages;
 import dev.mainstay.sql.txn.RetainedRanges;
 import dev.mainstay.sql.txn.Transaction;
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
-import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.Arrays;
 import java.util.Objects;
 
@@ -60,7 +58,7 @@ public record StorageChange(
             Relation after,
             Cause cause,
             int statement) {
-        if (!isDecoded(before) || !mayBeDecoded(transaction, catalog)) {
+        if (!isDecoded(before) || !needsNetChanges(transaction)) {
             return;
         }
         var actual =
@@ -85,14 +83,6 @@ public record StorageChange(
                     .forEach(index ->
                             transaction.beforeImages().track(index.storage(), after.storage()));
         }
-    }
-
-    /// Until the cluster knows change logs, a new slot waits for no transaction. So one may be
-    /// created for a publication before this transaction ends.
-    private static boolean mayBeDecoded(Transaction transaction, CatalogView catalog) {
-        return needsNetChanges(transaction)
-                || (!transaction.store().allows(Feature.CHANGE_LOGS)
-                        && !catalog.objects(CatalogPrefix.PUBLICATION).isEmpty());
     }
 
     /// Returns whether the transaction's database has a logical slot that cannot rely on change

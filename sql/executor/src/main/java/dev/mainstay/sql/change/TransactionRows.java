@@ -6,7 +6,6 @@ import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.table.layout.TableLayout;
 import dev.mainstay.sql.txn.DeadRanges;
 import dev.mainstay.sql.txn.lock.DatabaseKeys;
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.ChangeRows.ChangeSet;
 import dev.mainstay.statemachine.mvcc.ChangeRows.KeyChange;
 import dev.mainstay.statemachine.mvcc.Key;
@@ -141,22 +140,13 @@ final class TransactionRows implements HistoryReader.Visitor {
     }
 
     /// Reads a chunk of a large value, even if the chunk has been deleted since.
-    private @Nullable ByteBuffer chunk(ReadView view, byte[] key, ChangeFormat table) {
+    private ByteBuffer chunk(ReadView view, byte[] key, ChangeFormat table) {
         var version = view.history().firstWrittenAfter(Key.wrap(key), 0);
         if (version == null) {
-            refusePurged(table);
-            return null;
+            throw DeadRanges.purged(table.name.table());
         }
         bytes += version.value().length;
         return ByteBuffer.wrap(version.value());
-    }
-
-    /// Fails because a table's rows have been deleted. During an upgrade every DROP deletes them at
-    /// once, so the reader then gets changes without values instead.
-    private void refusePurged(ChangeFormat table) {
-        if (changes.transactions.store().allows(Feature.RETAINED_RANGES)) {
-            throw DeadRanges.purged(table.name.table());
-        }
     }
 
     private @Nullable ChangeFormat wanted(int storage) {
@@ -180,7 +170,7 @@ final class TransactionRows implements HistoryReader.Visitor {
         var old = isNew ? null : history.ended(key, part.revision());
         var now = touched.isPut() ? history.written(key, part.revision()) : null;
         if (touched.isPut() && now == null) {
-            refusePurged(form);
+            throw DeadRanges.purged(form.name.table());
         }
         add(
                 view,
@@ -220,9 +210,7 @@ final class TransactionRows implements HistoryReader.Visitor {
         table(part, Key.wrap(DatabaseKeys.descriptor(then.databaseOid(), table.oid())));
         whole.add(storage);
         if (DeadRanges.isPurged(view, range, part.revision())) {
-            refusePurged(form);
-            add(part, "INSERT", form);
-            return true;
+            throw DeadRanges.purged(form.name.table());
         }
         var from = next == null ? Key.wrap(range) : next;
         next = null;

@@ -17,7 +17,6 @@ import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.txn.lock.LockWait;
 import dev.mainstay.sql.txn.lock.RowLockMode;
-import dev.mainstay.statemachine.Feature;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -45,7 +44,6 @@ public final class LargeObjectWriter {
 
     /// Allocates an oid, which a restored object may have taken already.
     public static int newOid(TransactionManager transactions) {
-        transactions.require(Feature.LARGE_OBJECTS);
         long number = transactions.allocate(LargeObjectKeys.counter(), 1);
         return (int) (FIRST_OID + number % ((1L << Integer.SIZE) - FIRST_OID));
     }
@@ -53,7 +51,6 @@ public final class LargeObjectWriter {
     /// Creates an empty object with its owner's default privileges. Returns false if the oid is
     /// taken.
     boolean create(int oid, int owner, CatalogView catalog) {
-        transaction.store().require(Feature.LARGE_OBJECTS);
         keepRole(owner, catalog);
         var key = lockKey(oid);
         if (transaction.getNewest(key) != null) {

@@ -14,7 +14,6 @@ import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.txn.lock.LockBatch;
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.sql.txn.store.InternalCommits;
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.support.Backoff;
 import java.time.Duration;
@@ -51,10 +50,9 @@ public final class SequenceAllocator {
                         () -> store.watchSets(SequenceDefinition.of(relation)));
     }
 
-    /// Returns whether another node leads, and knows [#nextRange].
+    /// Returns whether another node leads, so that [#nextRange] saves round trips.
     boolean hasRemoteRanges() {
-        var replica = transactions.store();
-        return replica.term() == 0 && replica.allows(Feature.SEQUENCE_RANGES);
+        return transactions.store().term() == 0;
     }
 
     /// Draws at least one value, and at most `count`.

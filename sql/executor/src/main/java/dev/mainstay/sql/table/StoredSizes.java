@@ -10,9 +10,7 @@ import dev.mainstay.sql.table.layout.IndexKeys;
 import dev.mainstay.sql.table.layout.TableLayout;
 import dev.mainstay.sql.txn.RelationCounts.Kind;
 import dev.mainstay.sql.txn.TransactionManager;
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.Keyspace;
-import java.util.stream.Stream;
 
 /// Estimates table sizes: bytes from the node's store, and row counts from the last ANALYZE.
 public final class StoredSizes implements TableSizes {
@@ -103,12 +101,6 @@ public final class StoredSizes implements TableSizes {
 
     @Override
     public long modifiedRows(Relation table) {
-        if (!transactions.store().allows(Feature.AUTO_ANALYZE)) {
-            return Stream.of(Kind.INSERTED, Kind.UPDATED, Kind.DELETED)
-                    .mapToLong(kind ->
-                            env.engine().activity().countSince(table.oid(), kind, Event.ANALYZE))
-                    .sum();
-        }
         var _ = tables.modified.catchUp();
         return tables.modifiedRows(
                 table, env.catalog().statistics(table.oid()), () -> liveRows(table));

@@ -11,15 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// A statement that is analyzed and planned: SELECT, INSERT, UPDATE, DELETE, MERGE or CALL.
 public sealed interface PreparableStmt extends Statement {
 
-    @Nullable WithClause withClause();
-
     /// CALL of a procedure.
-    record CallStmt(Expression.FuncCall funccall) implements PreparableStmt {
-        @Override
-        public @Nullable WithClause withClause() {
-            return null;
-        }
-    }
+    record CallStmt(Expression.FuncCall funccall) implements PreparableStmt {}
 
     enum SetOperation {
         NONE,

@@ -2,7 +2,6 @@ package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.ast.PreparableStmt.CommonTableExpr;
 import dev.mainstay.sql.ast.WindowDef;
-import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.RangeEntry;
@@ -60,9 +59,6 @@ final class QueryScope {
 
     /// The window definitions as written, in WINDOW and after OVER.
     final List<WindowDef> windows = new ArrayList<>();
-
-    /// The table that INSERT, UPDATE or DELETE writes.
-    @Nullable Relation target;
 
     /// Set while RETURNING is analyzed.
     @Nullable ReturningAnalyzer returning;

@@ -26,14 +26,11 @@ public final class SupportFunctions {
 
     private final AnalysisState analysis;
     private final TypeCatalog types;
-    private final Runnable newerSqlCheck;
 
     /// @param result with polymorphic types resolved as far as the arguments allow
     public record Found(Procedure procedure, int result) {}
 
-    /// @param newerSqlCheck runs for a function that PostgreSQL 15 lacks
-    public SupportFunctions(AnalyzerContext context, Runnable newerSqlCheck) {
-        this.newerSqlCheck = newerSqlCheck;
+    public SupportFunctions(AnalyzerContext context) {
         analysis = new AnalysisState(context, false);
         types = analysis.types;
     }
@@ -58,7 +55,7 @@ public final class SupportFunctions {
                             "could not find a function named \"" + text + "\"")
                     : missing(name, parameters);
         }
-        return checked(found.getFirst());
+        return found.getFirst();
     }
 
     /// Returns the function that accepts arguments of these types, which may be polymorphic.
@@ -109,14 +106,7 @@ public final class SupportFunctions {
                 throw mismatch(name, parameters, "requires run-time type coercion");
             }
         }
-        return new Found(checked(procedure), resolved(procedure.returnType(), bound, procedure));
-    }
-
-    private Procedure checked(Procedure procedure) {
-        if (procedure.isNewer()) {
-            newerSqlCheck.run();
-        }
-        return procedure;
+        return new Found(procedure, resolved(procedure.returnType(), bound, procedure));
     }
 
     /// Hides the arguments that are their parameter's polymorphic type, because they bind nothing.

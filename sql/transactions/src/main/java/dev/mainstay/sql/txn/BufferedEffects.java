@@ -18,11 +18,6 @@ record BufferedEffects(WriteBuffer buffer, ReadSet readSet) implements SpilledEf
         return new Merge(buffer.writes(new byte[0], null), readSet.keys());
     }
 
-    @Override
-    public long bytes() {
-        return buffer.bytes() + readSet.bytes();
-    }
-
     private static final class Merge implements Iterator<OfKey> {
 
         private final Iterator<Write> writes;

@@ -6,7 +6,6 @@ import dev.mainstay.sql.txn.lock.RowLockMode;
 import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.sql.txn.store.ReplicatedStore.CommitResult;
 import dev.mainstay.sql.txn.store.ReplicatedStore.Effects;
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.HashMap;
@@ -62,7 +61,6 @@ final class EarlyLockRelease {
         return transaction.queuedCommit == null
                 && effects.writes().size() <= WRITES_MAX
                 && effects.lockTerm() == store.term()
-                && store.allows(Feature.EARLY_LOCK_RELEASE)
                 && transaction.predecessors().areUndoubted()
                 && AsyncCommits.hasLockedReadSet(transaction, effects);
     }

@@ -30,8 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// Always counting from 1 would fail, because the log forgets an aborted first attempt before it
 /// forgets a committed second one. So from the second attempt on, the number is stored in a counter
 /// before the attempt begins. Each commit expects its own number in the counter and writes it
-/// again, which keeps the counter as long as the outcome. Older builds ignore the counters and use
-/// the same ids.
+/// again, which keeps the counter as long as the outcome.
 final class IdempotentAttempts {
 
     private static final String PURPOSE = "ha.idempotency_key";

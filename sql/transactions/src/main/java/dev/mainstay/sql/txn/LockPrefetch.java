@@ -6,7 +6,6 @@ import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.RowLockMode;
 import dev.mainstay.sql.txn.store.Recency;
 import dev.mainstay.sql.txn.store.ReplicatedStore;
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -22,9 +21,9 @@ public final class LockPrefetch {
         this.store = store;
     }
 
-    /// Whether another node grants the locks, and takes batches.
+    /// Whether another node grants the locks.
     public boolean isUseful() {
-        return store.term() == 0 && store.allows(Feature.COMBINED_LOCK_REQUESTS);
+        return store.term() == 0;
     }
 
     /// Whether a step may read rows ahead for [#fetch], because no dry run covers its next row.

@@ -3,7 +3,6 @@ package dev.mainstay.sql.txn;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.txn.store.ReplicatedStore;
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.command.Command.Write;
@@ -202,16 +201,10 @@ final class PrivateRange {
         if (Arrays.compareUnsigned(run.last().bytes(), highestSent) > 0) {
             highestSent = run.last().bytes();
         }
-        if (store.allows(Feature.INGEST)) {
-            send(new Command.Ingest(newId(), since(), marker(), run), run.bytes());
-        } else {
-            var piece = new Piece();
-            run.forEach((key, value) -> piece.add(new Write.Put(Key.wrap(key), value)));
-            piece.send();
-        }
+        send(new Command.Ingest(newId(), since(), marker(), run), run.bytes());
     }
 
-    /// Writes that travel as a `Commit`: deletions, and all rows until the cluster knows `Ingest`.
+    /// Writes that travel as a `Commit`: deletions, and keys outside tables.
     private final class Piece {
         private final List<Write> writes = new ArrayList<>();
         private long bytes;

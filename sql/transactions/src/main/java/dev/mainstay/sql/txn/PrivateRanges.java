@@ -257,10 +257,10 @@ public final class PrivateRanges {
 
     /// Stores the buffered rows of the ranges that have many, before the commit.
     ///
-    /// @param isUnlimited whether the commit can take the rows of any number of small ranges
-    void sendAll(boolean isUnlimited) {
+    /// @param keepsSmall whether the rows of small ranges stay in the buffer
+    void sendAll(boolean keepsSmall) {
         for (var range : ranges) {
-            if (!isUnlimited || hasMuch(buffer.writes(range.from, range.to))) {
+            if (!keepsSmall || hasMuch(buffer.writes(range.from, range.to))) {
                 range.sendAll(buffer.writes(range.from, range.to));
                 range.settle();
                 buffer.remove(range.from, range.to);

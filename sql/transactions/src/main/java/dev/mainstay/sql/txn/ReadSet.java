@@ -11,10 +11,8 @@ import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.Position;
 import dev.mainstay.statemachine.mvcc.VersionRecords;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
@@ -35,9 +33,6 @@ public final class ReadSet {
     private final PrivateRanges privateRanges;
     private final SpillMap keys;
     final ReadRanges ranges;
-
-    /// The expectations that replace others; see [#renew].
-    private final Map<Expect, Expect> renewals = new HashMap<>();
 
     /// A savepoint of the read set.
     record State(long keys, ReadRanges.State ranges) {}
@@ -84,13 +79,6 @@ public final class ReadSet {
     public void expectAbsent(byte[] key) {
         if (!buffer.contains(key)) {
             add(new Expect.Absent(Key.wrap(key)));
-        }
-    }
-
-    /// Makes the commit fail with 40001 if anything in the range changes from now on.
-    public void expectUnchanged(byte[] from, byte[] to) {
-        try (var now = store.open()) {
-            ranges.add(new KeyRange(Key.wrap(from), Key.wrap(to)), now.position());
         }
     }
 
@@ -165,13 +153,6 @@ public final class ReadSet {
         ranges.rollbackTo(state.ranges);
     }
 
-    /// Updates an expectation after this transaction itself caused the key's new revision.
-    void renew(Key key, long before, long now) {
-        if (now > before && keys.findTag(key.bytes(), SpillMap.NEWEST) != SpillMap.NO_TAG) {
-            renewals.put(new Expect.AtRevision(key, before), new Expect.AtRevision(key, now));
-        }
-    }
-
     /// Adds a range that a SERIALIZABLE transaction has scanned at a position.
     void addScanned(KeyRange range, Position position) {
         if (!privateRanges.contains(range.from().bytes())) {
@@ -201,24 +182,15 @@ public final class ReadSet {
         });
     }
 
-    private Expect expectation(Key key, long tag) {
+    private static Expect expectation(Key key, long tag) {
         if (tag < AT_REVISION) {
             return tag == PRESENT ? new Expect.Present(key) : new Expect.Absent(key);
         }
-        Expect expect = new Expect.AtRevision(key, tag - AT_REVISION);
-        while (!renewals.isEmpty() && renewals.containsKey(expect)) {
-            expect = renewals.get(expect);
-        }
-        return expect;
+        return new Expect.AtRevision(key, tag - AT_REVISION);
     }
 
     boolean hasSpilled() {
         return keys.hasSpilled();
-    }
-
-    /// Returns an upper estimate of the bytes of all keys.
-    long bytes() {
-        return keys.bytes();
     }
 
     void close() {

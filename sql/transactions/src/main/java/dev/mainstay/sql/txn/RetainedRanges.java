@@ -1,7 +1,6 @@
 package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.txn.store.ReplicatedStore;
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.mvcc.Key;
@@ -47,8 +46,7 @@ public final class RetainedRanges {
             Transaction transaction, byte[] from, byte[] to, boolean isRetained) {
         if (isRetained
                 && (!transaction.privateRanges().contains(from)
-                        || transaction.beforeImages().isDecoded())
-                && transaction.store().allows(Feature.RETAINED_RANGES)) {
+                        || transaction.beforeImages().isDecoded())) {
             transaction.put(DeadRanges.key(DeadRanges.RETAINED, from), to);
         } else {
             transaction.put(DeadRanges.key(DeadRanges.DEAD, from), to);

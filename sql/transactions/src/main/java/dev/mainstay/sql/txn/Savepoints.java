@@ -20,7 +20,7 @@ public final class Savepoints {
     private final List<Mark> marks = new ArrayList<>();
 
     private record Mark(
-            WriteBuffer.State writes,
+            long writes,
             int privateRanges,
             DeferredChecks.State deferred,
             long moves,

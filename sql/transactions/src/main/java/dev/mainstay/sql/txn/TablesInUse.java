@@ -4,10 +4,7 @@ import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.LockWait;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.sql.txn.owner.OwnedLocks;
-import dev.mainstay.sql.txn.store.Recency;
 import dev.mainstay.sql.txn.store.ReplicatedStore;
-import dev.mainstay.statemachine.Feature;
-import dev.mainstay.statemachine.mvcc.Key;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -124,9 +121,6 @@ public final class TablesInUse {
         isLockNewer = true;
         grants++;
 
-        if (mode >= TableLockMode.SHARE && !store.allows(Feature.LOCK_TERMS)) {
-            renew(transaction.descriptorKey(relation));
-        }
         return true;
     }
 
@@ -169,18 +163,9 @@ public final class TablesInUse {
     }
 
     /// Waits until the transactions that have changed rows or definitions of the database so far
-    /// have ended. Needs [Feature#CHANGE_LOGS].
+    /// have ended.
     public void awaitAllWriters() {
         awaitHolders(LockRequest.ANY_TABLE, TableLockMode.AWAIT_WRITERS);
-    }
-
-    /// Has the leader renew a descriptor (see `DescriptorRenewals`), and keeps the new revision
-    /// from failing this transaction.
-    private void renew(byte[] descriptor) {
-        long before = ReadSet.revision(store.record(descriptor));
-        locks.renew(transaction.number.get(), descriptor);
-        store.open(Recency.STRICT).close();
-        readSet.renew(Key.wrap(descriptor), before, ReadSet.revision(store.record(descriptor)));
     }
 
     /// Sets whether reading takes table locks. A session on a standby takes none.

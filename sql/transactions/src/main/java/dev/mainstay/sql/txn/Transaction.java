@@ -12,7 +12,6 @@ import dev.mainstay.sql.txn.owner.OwnedLocks;
 import dev.mainstay.sql.txn.owner.SessionLocks;
 import dev.mainstay.sql.txn.store.Recency;
 import dev.mainstay.sql.txn.store.ReplicatedStore;
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.Keyspace;
@@ -44,9 +43,6 @@ public final class Transaction {
     private boolean isReadOnly;
     private final TempDirectory temp;
     private final long heapLimit;
-
-    /// Whether [Feature#LARGE_TRANSACTIONS] was allowed when the transaction last asked.
-    private boolean isUnlimited;
 
     final WriteBuffer buffer;
     final PrivateRanges privateRanges;
@@ -350,19 +346,9 @@ public final class Transaction {
             return;
         }
         buffer.write(key, value, command, snapshots.depth());
-        if (!isUnlimited()
-                && !privateRanges.contains(key)
-                && !buffer.countAgainstLimit(key, value)) {
-            throw WriteBuffer.tooLarge();
-        }
         if (buffer.isFull()) {
             privateRanges.shrinkBuffer(command);
         }
-    }
-
-    private boolean isUnlimited() {
-        isUnlimited = isUnlimited || store.allows(Feature.LARGE_TRANSACTIONS);
-        return isUnlimited;
     }
 
     public OwnedLocks locks() {
@@ -479,11 +465,10 @@ public final class Transaction {
         }
         tables.checkScannedStorage();
         if (buffer.hasSpilled() || buffer.heapBytes() > COMMAND_BYTES) {
-            privateRanges.sendAll(isUnlimited());
+            privateRanges.sendAll(true);
         }
         boolean isLarge =
-                (buffer.hasSpilled() || readSet.hasSpilled() || buffer.heapBytes() > heapLimit / 2)
-                        && isUnlimited();
+                buffer.hasSpilled() || readSet.hasSpilled() || buffer.heapBytes() > heapLimit / 2;
         return new BufferedEffects(buffer, readSet).toEffects(number, isLarge, privateRanges);
     }
 
@@ -491,7 +476,6 @@ public final class Transaction {
     private void stateSize(long bytes) {
         if (bytes >= ChangeLog.PIECE_BYTES
                 && (!buffer.isEmpty() || privateRanges.hasSent())
-                && store.allows(Feature.CHANGE_LOGS)
                 && (changeLog.hasChanges() || hasSlots())) {
             put(Keyspace.COMMIT_SIZE.bytes(), new ByteSink(Long.BYTES).int64(bytes).toByteArray());
         }

@@ -8,7 +8,6 @@ import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.sql.txn.store.ReplicatedStore.CommitResult;
 import dev.mainstay.sql.txn.store.ReplicatedStore.Effects;
 import dev.mainstay.sql.txn.store.TransactionStatus;
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.command.TxnId;
 import java.util.List;
 import java.util.function.Function;
@@ -124,13 +123,12 @@ final class TransactionCommit {
     /// Returns false if the log has reported a conflict of the commit itself.
     private boolean tryCommit(
             Effects effects, RangeValidation validation, Function<Effects, CommitResult> log) {
-        boolean canStage = store.allows(Feature.LARGE_TRANSACTIONS);
-        if (!canStage || !IntentStaging.isNeeded(effects, attempt == null, store)) {
+        if (!IntentStaging.isNeeded(effects, attempt == null, store)) {
             try {
                 return proposeInAnyTerm(effects, validation, log);
             } catch (SqlException e) {
                 // A few keys may replace more than one entry can, which only the log finds out.
-                if (e.state() != SqlState.PROGRAM_LIMIT_EXCEEDED || !canStage || !takeNextId()) {
+                if (e.state() != SqlState.PROGRAM_LIMIT_EXCEEDED || !takeNextId()) {
                     throw e;
                 }
             }

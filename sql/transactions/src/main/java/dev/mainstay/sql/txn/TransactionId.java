@@ -1,7 +1,6 @@
 package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.txn.store.ReplicatedStore;
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.mvcc.Key;
@@ -54,7 +53,7 @@ final class TransactionId {
     ///
     /// @param announcement tells the leader that the transaction runs, and returns a number for it
     long show(LongSupplier announcement) {
-        if (number == 0 && store.allows(Feature.TRANSACTION_SNAPSHOTS)) {
+        if (number == 0) {
             marker = RunningTransactions.marker(announcement.getAsLong());
             number = RunningTransactions.add(store, marker);
             begun.accept(number);

@@ -12,7 +12,6 @@ import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.sql.txn.store.ReservationLock;
 import dev.mainstay.sql.txn.store.SessionAsyncCommits;
 import dev.mainstay.sql.txn.store.TransactionStatus;
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.mvcc.Key;
@@ -290,11 +289,6 @@ public final class TransactionManager {
         return leaderSnapshots.guard(transaction.snapshots(), effects).within(timeoutMillis);
     }
 
-    /// Fails with 55000 unless the cluster allows the feature.
-    public void require(Feature feature) {
-        store.require(feature);
-    }
-
     /// Returns the registry of this node's lock owners.
     public LocalLockOwners lockOwners() {
         return owners;
@@ -329,8 +323,7 @@ public final class TransactionManager {
     /// `LockOwner.LostException` if no reply comes, in which case the sequence may or may not have
     /// advanced.
     public byte[] sendSequenceRequest(byte[] question) {
-        // A leader of an older build passes on the 08007 of its own commit.
-        return InternalCommits.run(() -> store.sendSequenceRequest(question));
+        return store.sendSequenceRequest(question);
     }
 
     private long reserve(byte[] counter, long size) {

@@ -1,7 +1,5 @@
 package dev.mainstay.sql.txn;
 
-import dev.mainstay.sql.error.SqlErrors;
-import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.memory.NodeHeap;
 import dev.mainstay.sql.spill.SpillCursor;
 import dev.mainstay.sql.spill.SpillMap;
@@ -23,10 +21,6 @@ import org.jspecify.annotations.Nullable;
 /// command that wrote it, and the nesting depth of function and trigger calls at the write.
 final class WriteBuffer {
 
-    /// The limit before `Feature.LARGE_TRANSACTIONS`, when every member applies a transaction at
-    /// once, in memory.
-    private static final long LIMITED_BYTES_MAX = 64 << 20;
-
     private static final int DEPTH_BITS = 14;
     private static final int DEPTH_MAX = (1 << DEPTH_BITS) - 1;
 
@@ -34,12 +28,6 @@ final class WriteBuffer {
 
     /// The ranges that [#firstWritesOnHeap] leaves out; see [#pin].
     private final List<KeyRange> pinned = new ArrayList<>(0);
-
-    /// The heap bytes of the writes that count against [#LIMITED_BYTES_MAX].
-    private long limitedBytes;
-
-    /// A savepoint of the buffer.
-    record State(long versions, long limitedBytes) {}
 
     /// @param heapLimit the bytes on the heap at which the buffer is full
     WriteBuffer(TempDirectory temp, long heapLimit) {
@@ -49,21 +37,6 @@ final class WriteBuffer {
     /// Adds a write. The caller spills the buffer when it is full.
     void write(byte[] key, byte @Nullable [] value, int command, int depth) {
         versions.add(key, (long) command << DEPTH_BITS | Math.min(depth, DEPTH_MAX), value);
-    }
-
-    /// Counts a write against the limit of a cluster whose upgrade is not finished. Returns false
-    /// if the limit is exceeded.
-    boolean countAgainstLimit(byte[] key, byte @Nullable [] value) {
-        limitedBytes += SpillMap.heapBytes(key, value);
-        return limitedBytes <= LIMITED_BYTES_MAX;
-    }
-
-    static SqlException tooLarge() {
-        return SqlErrors.limitExceeded("the transaction changes too much")
-                .withDetail(
-                        ("Until the upgrade is finished, one transaction may write %d MB to tables"
-                                        + " that existed before it.")
-                                .formatted(LIMITED_BYTES_MAX >> 20));
     }
 
     boolean contains(byte[] key) {
@@ -147,7 +120,7 @@ final class WriteBuffer {
     /// Returns all writes for the log, in ascending order.
     List<Write> allWrites() {
         // The writes are copied on their way to the log.
-        NodeHeap.OF_PROCESS.need(Math.max(versions.heapBytes(), limitedBytes), 2);
+        NodeHeap.OF_PROCESS.need(versions.heapBytes(), 2);
         var writes = new ArrayList<Write>();
         writes(new byte[0], null).forEachRemaining(writes::add);
         return writes;
@@ -207,18 +180,12 @@ final class WriteBuffer {
         return versions.heapBytes();
     }
 
-    /// Returns an upper estimate of the bytes of all keys and values.
-    long bytes() {
-        return versions.bytes();
+    long mark() {
+        return versions.mark();
     }
 
-    State mark() {
-        return new State(versions.mark(), limitedBytes);
-    }
-
-    void rollbackTo(State mark) {
-        versions.rollbackTo(mark.versions);
-        limitedBytes = mark.limitedBytes;
+    void rollbackTo(long mark) {
+        versions.rollbackTo(mark);
     }
 
     void close() {

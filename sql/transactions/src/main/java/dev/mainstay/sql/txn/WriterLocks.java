@@ -7,7 +7,6 @@ import dev.mainstay.sql.txn.lock.RowLockMode;
 import dev.mainstay.sql.txn.lock.RowPosition;
 import dev.mainstay.sql.txn.owner.OwnedLocks;
 import dev.mainstay.sql.txn.store.ReplicatedStore;
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -71,9 +70,7 @@ public final class WriterLocks {
     public @Nullable RowPosition lockFollowing(
             RowPosition row, RowLockMode strength, LockWait wait) {
         var key = row.key().bytes();
-        if (hasFixedSnapshot()
-                || transaction.isOwn(key)
-                || !store.allows(Feature.FOLLOWING_LOCKS)) {
+        if (hasFixedSnapshot() || transaction.isOwn(key)) {
             return transaction.keyLocks().lock(key, strength, wait) ? row : null;
         }
         transaction.checkCancelled();

@@ -52,10 +52,6 @@ public record JsonOptions(long bits) {
         return (bits & bit(flag)) != 0;
     }
 
-    public JsonOptions with(Flag flag) {
-        return with(flag, true);
-    }
-
     /// Adds the flag if `isSet`.
     public JsonOptions with(Flag flag, boolean isSet) {
         return isSet ? new JsonOptions(bits | bit(flag)) : this;

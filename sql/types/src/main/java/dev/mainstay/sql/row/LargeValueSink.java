@@ -20,7 +20,7 @@ public interface LargeValueSink {
     /// Returns how many bytes the variable-size values within one row may take.
     int rowBytesMax();
 
-    /// Returns whether every reader of the row knows the forms of `Codec.storeSearchable`.
+    /// Returns whether the row gets the forms of `Codec.storeSearchable`.
     default boolean allowsSearchable() {
         return false;
     }

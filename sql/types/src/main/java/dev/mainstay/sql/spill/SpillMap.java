@@ -196,13 +196,6 @@ public final class SpillMap implements AutoCloseable {
         return heapBytes;
     }
 
-    /// Returns an upper estimate of the bytes of all keys and values.
-    public long bytes() {
-        return heapBytes
-                - OVERHEAD * order.size()
-                + runs.stream().mapToLong(SortedRun::bytes).sum();
-    }
-
     /// Returns the argument for [#rollbackTo].
     public long mark() {
         return sequence;

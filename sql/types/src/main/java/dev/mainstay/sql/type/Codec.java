@@ -37,8 +37,7 @@ public interface Codec {
         return encode(value);
     }
 
-    /// Like [#store], but writes each jsonb in its binary form, which release 0.3 cannot read.
-    /// [#load] reads both forms.
+    /// Like [#store], but writes each jsonb in its binary form. [#load] reads both forms.
     default byte[] storeSearchable(Object value) {
         return store(value);
     }

@@ -8,7 +8,7 @@ package dev.mainstay.sql.type;
 /// infinite**, and each stored form must keep that sign.
 ///
 /// @param infinitySign 1 for infinity, -1 for minus infinity, and 0 for a finite interval
-public record Interval(int months, int days, long micros, int infinitySign) implements NewerValue {
+public record Interval(int months, int days, long micros, int infinitySign) {
 
     public static final Interval INFINITY =
             new Interval(Integer.MAX_VALUE, Integer.MAX_VALUE, Long.MAX_VALUE, 1);
@@ -27,10 +27,5 @@ public record Interval(int months, int days, long micros, int infinitySign) impl
 
     public boolean isFinite() {
         return infinitySign == 0;
-    }
-
-    @Override
-    public boolean isNewer() {
-        return !isFinite();
     }
 }

@@ -19,7 +19,6 @@ import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgSnapshot;
 import dev.mainstay.sql.type.Types;
-import dev.mainstay.statemachine.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -116,7 +115,6 @@ public final class SessionFunctions {
     }
 
     private static PgSnapshot snapshot(Transaction transaction) {
-        transaction.store().require(Feature.TRANSACTION_SNAPSHOTS);
         var hidden = RunningTransactions.hiddenFrom(transaction);
         var running = hidden.running();
         long max = hidden.next();

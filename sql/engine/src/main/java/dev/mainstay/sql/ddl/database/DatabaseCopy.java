@@ -15,7 +15,6 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.largeobject.LargeObjectWriter;
 import dev.mainstay.sql.table.rewrite.TableRewrite;
 import dev.mainstay.sql.txn.Transaction;
-import dev.mainstay.statemachine.Feature;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -51,9 +50,7 @@ final class DatabaseCopy {
                                 "indexes of the source database are being upgraded")
                         .withHint("Try again when the leader has rebuilt them.");
             }
-            if (ddl.allows(Feature.CTYPE)) {
-                copy.chooseCtype(template, database);
-            }
+            copy.chooseCtype(template, database);
             // One object at a time, since the statistics of all tables need not fit into memory.
             var objects = copy.template.ownObjects();
             ddl.editor.fill(target, () -> objects.stream().map(copy::of).iterator());

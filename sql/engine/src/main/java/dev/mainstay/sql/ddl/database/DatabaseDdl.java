@@ -19,7 +19,6 @@ import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.largeobject.LargeObjectWriter;
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.Objects;
 
@@ -46,7 +45,6 @@ public final class DatabaseDdl {
         ddl.permissions().checkCreatesDatabases("create database");
         ddl.permissions().checkMember(owner);
         var template = template(Objects.requireNonNullElse(options.text("template"), "template1"));
-        ddl.context.transactions().require(Feature.DATABASES);
         var database =
                 options.applyTo(
                                 new PgDatabase(
@@ -164,7 +162,6 @@ public final class DatabaseDdl {
             throw new SqlException(
                     SqlState.OBJECT_IN_USE, "cannot drop the currently open database");
         }
-        ddl.context.transactions().require(Feature.DATABASES);
         checkNoActiveSlots(database);
         SubscriptionDdl.checkNoneIn(database, ddl.view());
         checkUnused(database, "database", !statement.options().isEmpty());

@@ -32,7 +32,6 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.IdentityKind;
 import dev.mainstay.sql.system.ObjectDependencies;
-import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.sql.type.Oids;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -51,16 +50,8 @@ public final class ObjectRemoval {
     /// The relations that remain but lose a part.
     private final Map<Integer, RelationDraft> changed = new HashMap<>();
 
-    /// The mode in which tables are locked.
-    private final int mode;
-
     public ObjectRemoval(DdlStatement ddl) {
-        this(ddl, TableLockMode.ACCESS_EXCLUSIVE);
-    }
-
-    public ObjectRemoval(DdlStatement ddl, int mode) {
         this.ddl = ddl;
-        this.mode = mode;
     }
 
     public void drop(List<ObjectAddress> targets, DropBehavior behavior) {
@@ -70,7 +61,7 @@ public final class ObjectRemoval {
         var plan = new DropPlan(ddl.view(), ddl.scriptExtension());
         var nodes = plan.collect(targets);
         // Lock before refusing, since a lock's owner may yet drop what is in the way.
-        new RemovalLocks(ddl, mode).take(targets, plan, nodes);
+        new RemovalLocks(ddl).take(targets, plan, nodes);
         plan.report(targets, behavior, this::send);
         checkUnused(targets, nodes);
         var views = viewsOfNarrowedTables(targets, nodes);

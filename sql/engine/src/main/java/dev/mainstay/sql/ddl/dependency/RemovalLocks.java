@@ -7,6 +7,7 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.RowSecurity.Policy;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.system.ObjectDependencies;
+import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,7 +27,6 @@ import java.util.stream.Stream;
 /// a key from the partitions upwards, and deadlocks with the statements that are on their way down.
 final class RemovalLocks {
     private final DdlStatement ddl;
-    private final int mode;
 
     /// The relations that are still to be locked, by oid and in PostgreSQL's order.
     private final SequencedMap<Integer, Relation> pending = new LinkedHashMap<>();
@@ -34,9 +34,8 @@ final class RemovalLocks {
     /// The partitioned tables whose default partition has been looked for.
     private final Set<Integer> parents = new HashSet<>();
 
-    RemovalLocks(DdlStatement ddl, int mode) {
+    RemovalLocks(DdlStatement ddl) {
         this.ddl = ddl;
-        this.mode = mode;
     }
 
     /// @param nodes what [DropPlan#collect] has returned
@@ -55,7 +54,7 @@ final class RemovalLocks {
             takeFromTop(parent);
         }
         if (pending.remove(relation.oid()) != null) {
-            ddl.lock(relation, mode);
+            ddl.lock(relation, TableLockMode.ACCESS_EXCLUSIVE);
         }
     }
 

@@ -22,7 +22,6 @@ import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.txn.lock.DatabaseKeys;
 import dev.mainstay.sql.txn.lock.LockWait;
 import dev.mainstay.sql.txn.lock.TableLockMode;
-import dev.mainstay.statemachine.Feature;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -67,11 +66,10 @@ public final class CatalogRepair {
         if (table == null) {
             return;
         }
-        boolean isStored = transaction.store().allows(Feature.FAILED_REBUILDS);
         var draft = new RelationDraft(table);
         draft.indexes.replaceAll(index ->
                 index.oid() == oid && KeyVersions.isOutdated(index, catalog)
-                        ? index.withIsValid(false).withAwaitsReindex(isStored)
+                        ? index.withIsValid(false).withAwaitsReindex(true)
                         : index);
         transaction.tables().lock(table.oid(), TableLockMode.SHARE, LockWait.BLOCK);
         editor.put(draft.build());

@@ -19,7 +19,6 @@ import dev.mainstay.sql.ddl.table.PartitionDdl;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.Phases;
-import dev.mainstay.statemachine.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -157,9 +156,8 @@ public final class ConcurrentIndexes {
                             .formatted(schema.name(), index.name()));
             return 0;
         }
-        boolean knowsCopies = ddl.allows(Feature.ENTRY_RECORDS);
         // PostgreSQL refuses every exclusion constraint. Here the upgrade of an index is exempt.
-        if (index.isExclusion() && !(knowsCopies && index.mayHaveStaleEntries())) {
+        if (index.isExclusion() && !index.mayHaveStaleEntries()) {
             if (isNamed) {
                 throw SqlErrors.notSupported(
                         "concurrent index creation for exclusion constraints is not supported");
@@ -179,8 +177,8 @@ public final class ConcurrentIndexes {
                 && new Reindex(ddl).hasRowsInPlace(table, index)) {
             return 0;
         }
-        // Rows can have no copy, and an older member expects a constraint for a deferrable index.
-        if (table.session() != 0 || index.holdsRows() || (index.isDeferrable() && !knowsCopies)) {
+        // Rows can have no copy.
+        if (table.session() != 0 || index.holdsRows()) {
             ddl.context.transaction().tables().releaseSessionLocks();
             new Reindex(ddl).run(table, List.of(index));
             return 0;

@@ -32,7 +32,6 @@ import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.system.ObjectDependencies;
-import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -49,9 +48,7 @@ final class DropStatements {
     }
 
     void run(DropStmt statement) {
-        // CONCURRENTLY gets here only in the middle of an upgrade, or for a temporary table.
-        int mode = statement.concurrent() ? TableLockMode.SHARE : TableLockMode.ACCESS_EXCLUSIVE;
-        new ObjectRemoval(ddl, mode).drop(find(statement), statement.behavior());
+        new ObjectRemoval(ddl).drop(find(statement), statement.behavior());
     }
 
     /// Resolves the statement's objects, and checks that the user may drop them.

@@ -48,7 +48,6 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.txn.lock.TableLockMode;
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.ArrayList;
 import java.util.List;
@@ -362,7 +361,7 @@ final class RenameDdl {
         new TypeDdl(ddl).checkFree(type.namespace(), statement.newname());
         var texts = StoredSqlRewrite.ofUsers(ddl, type.oid());
         var renamed = moved(type, type.namespace(), statement.newname());
-        if (type.isNotNull() && ddl.allows(Feature.NOT_NULL_CONSTRAINTS)) {
+        if (type.isNotNull()) {
             renamed =
                     renamed.withNotNull(
                             type.notNull().withName(NotNullConstraint.of(type).getFirst().name()));

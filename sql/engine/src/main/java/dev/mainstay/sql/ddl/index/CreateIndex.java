@@ -12,6 +12,7 @@ import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.ExtensionMembers;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Index.Part;
+import dev.mainstay.sql.catalog.KeyVersions;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Reference;
 import dev.mainstay.sql.ddl.ColumnTypes;
@@ -34,7 +35,6 @@ import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.system.IndexColumns;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.sql.type.Oids;
-import dev.mainstay.statemachine.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +57,7 @@ public final class CreateIndex {
     /// @param mayDefer whether to add the index of a permanent table as not ready, without entries
     /// @param onBuilt gets the table as it was before, once the index is filled
     public @Nullable Index run(IndexStmt statement, boolean mayDefer, Consumer<Relation> onBuilt) {
-        var method = usable(method(statement.accessMethod(), ddl.view()));
+        var method = method(statement.accessMethod(), ddl.view());
         var table = tableOf(statement);
         boolean isDeferred = mayDefer && table.session() == 0;
         if (isDeferred) {
@@ -197,14 +197,6 @@ public final class CreateIndex {
         return method;
     }
 
-    /// Returns btree for hash until an upgrade is finished, which is how format 2 stores a hash
-    /// index.
-    private IndexMethod usable(IndexMethod method) {
-        return method == IndexMethod.HASH && !ddl.allows(Feature.INDEX_METHODS)
-                ? IndexMethod.BTREE
-                : method;
-    }
-
     static SqlException unsupported(IndexMethod method, String what) {
         return SqlErrors.notSupported(
                 "access method \"%s\" does not support %s".formatted(method.label(), what));
@@ -284,7 +276,7 @@ public final class CreateIndex {
                 areNullsFirst(element),
                 operatorClass,
                 collation,
-                ddl.keyVersion(),
+                KeyVersions.NEWEST,
                 IndexCollations.collator(type, collation, operatorClass, ddl.view()));
     }
 

@@ -20,7 +20,6 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.sql.type.Formats;
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.ArrayDeque;
 import java.util.HashSet;
@@ -128,8 +127,7 @@ public final class FunctionIndexes {
     private void invalidate(Relation table, Index index, String failure) {
         ddl.lock(table, TableLockMode.ACCESS_EXCLUSIVE);
         // The leftover of a failed concurrent build does not become part of the schema.
-        boolean awaitsReindex =
-                (index.isValid() || index.awaitsReindex()) && ddl.allows(Feature.FAILED_REBUILDS);
+        boolean awaitsReindex = index.isValid() || index.awaitsReindex();
         var invalid = index.withIsValid(false).withAwaitsReindex(awaitsReindex);
         var draft = new RelationDraft(table);
         draft.indexes.set(table.indexes().indexOf(index), invalid);

@@ -7,6 +7,7 @@ import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Constraint;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Index.Part;
+import dev.mainstay.sql.catalog.KeyVersions;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.GeneratedNames;
 import dev.mainstay.sql.ddl.NameAvailability;
@@ -167,7 +168,7 @@ public final class KeyConstraintDdl {
                             false,
                             OperatorClasses.of(column.type(), ddl.view()),
                             column.collation(),
-                            ddl.keyVersion(),
+                            KeyVersions.NEWEST,
                             IndexCollations.collator(
                                     column.type(),
                                     column.collation(),

@@ -10,7 +10,6 @@ import dev.mainstay.sql.ddl.TableRebuild;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.lock.TableLockMode;
-import dev.mainstay.statemachine.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +51,7 @@ public final class Reindex {
             return;
         }
         ddl.lock(table, TableLockMode.ACCESS_EXCLUSIVE);
-        if (clustered != null && ddl.allows(Feature.TABLE_FLAGS)) {
+        if (clustered != null) {
             var draft = new RelationDraft(table);
             draft.clusterOn(clustered);
             if (!draft.flags.equals(table.flags())) {

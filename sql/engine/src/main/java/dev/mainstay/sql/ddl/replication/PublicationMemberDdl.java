@@ -21,7 +21,6 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.txn.lock.TableLockMode;
-import dev.mainstay.statemachine.Feature;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -244,9 +243,6 @@ final class PublicationMemberDdl {
                 throw SqlErrors.invalidColumnReference(
                         "cannot use virtual generated column \"%s\" in publication column list"
                                 .formatted(name));
-            }
-            if (column.isGenerated()) {
-                ddl.context.transactions().require(Feature.NEWER_REPLICATION);
             }
             if (!numbers.add(column.number())) {
                 throw SqlErrors.duplicateObject(

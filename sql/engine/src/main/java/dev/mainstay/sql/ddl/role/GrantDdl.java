@@ -39,7 +39,6 @@ import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.largeobject.LargeObject;
-import dev.mainstay.statemachine.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -69,7 +68,7 @@ public final class GrantDdl {
                 }
             }
             if (statement.privileges().isEmpty()) {
-                whole.append(all(target.kind()));
+                whole.append(Privileges.grantable(target.kind()));
             }
             var letters = whole.toString();
             if (target.kind() == AclKind.SEQUENCE && statement.isGrant()) {
@@ -79,13 +78,6 @@ public final class GrantDdl {
                 change(statement, target, letters);
             }
         }
-    }
-
-    /// Returns the letters that ALL stands for.
-    private String all(AclKind kind) {
-        return ddl.allows(Feature.NEWER_PRIVILEGES)
-                ? Privileges.grantable(kind)
-                : Privileges.all(kind);
     }
 
     /// Drops, with a warning, the privileges of tables that GRANT ON TABLE names for a sequence.
@@ -396,8 +388,7 @@ public final class GrantDdl {
     }
 
     private boolean isExact() {
-        return ddl.backend().ddlRules().isAtLeast(DdlRules.V17)
-                && ddl.allows(Feature.NEWER_PRIVILEGES);
+        return ddl.backend().ddlRules().isAtLeast(DdlRules.V17);
     }
 
     /// Revokes privileges on a table. In PostgreSQL 15 no REVOKE keeps an owner from maintaining
@@ -463,7 +454,7 @@ public final class GrantDdl {
             letters.append(letters(privilege, kind, action.objtype()));
         }
         if (action.privileges().isEmpty()) {
-            letters.append(all(kind));
+            letters.append(Privileges.grantable(kind));
         }
         var known = new OwnerGrants(ddl).defaults(role, schema, kind);
         var standard = schema == 0 ? Privileges.defaults(kind, role) : List.<Grant>of();

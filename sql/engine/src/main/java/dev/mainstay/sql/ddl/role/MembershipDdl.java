@@ -14,7 +14,6 @@ import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.setting.NameList;
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -118,13 +117,7 @@ public final class MembershipDdl {
         if (isNewer && Boolean.TRUE.equals(options.admin())) {
             checkNotCircular(role, member, grantor);
         }
-        // Release 0.3 knows one grant of a membership.
-        var known =
-                grants.stream()
-                        .filter(grant ->
-                                isBy(grant, grantor) || !ddl.allows(Feature.NEWER_PRIVILEGES))
-                        .findFirst()
-                        .orElse(null);
+        var known = grants.stream().filter(grant -> isBy(grant, grantor)).findFirst().orElse(null);
         if (known == null) {
             grants.add(changed(new RoleMembership(role, member, grantor, false), grantor, options));
         } else if (changed(known, known.grantor(), options).equals(known)) {

@@ -32,7 +32,6 @@ import dev.mainstay.sql.setting.SettingRules;
 import dev.mainstay.sql.txn.lock.RowLockMode;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -74,9 +73,7 @@ public final class RoleDdl {
                         null);
         var made = changed(role, DefinitionOptions.byName(statement.options()));
         ddl.put(made);
-        if (ddl.allows(Feature.ROLE_KEYS)) {
-            ddl.put(RoleKey.ofOid(made.oid()));
-        }
+        ddl.put(RoleKey.ofOid(made.oid()));
         for (var option : statement.options()) {
             if (option.arg() instanceof DefElem.Roles(var roles)) {
                 for (var other : roles) {
@@ -241,7 +238,7 @@ public final class RoleDdl {
 
     /// Keeps the key of a role that is about to lose its name, if the key is that name.
     public void keepKey(Role role) {
-        if (ddl.allows(Feature.ROLE_KEYS) && new RoleKeys(ddl.view()).stored(role.oid()) == null) {
+        if (new RoleKeys(ddl.view()).stored(role.oid()) == null) {
             ddl.put(new RoleKey(role.oid(), role.name()));
         }
     }

@@ -95,7 +95,7 @@ public final class CastDdl {
     }
 
     private Procedure function(ObjectWithArgs named, PgType source, PgType target) {
-        var functions = new SupportFunctions(ddl.analyzer(), ddl::requireNewerSql);
+        var functions = new SupportFunctions(ddl.analyzer());
         var function =
                 functions.exact(
                         named.names(),

@@ -55,7 +55,7 @@ public final class CreateAggregate {
         this.ddl = ddl;
         this.statement = statement;
         routines = new CreateRoutine(ddl);
-        functions = new SupportFunctions(ddl.analyzer(), ddl::requireNewerSql);
+        functions = new SupportFunctions(ddl.analyzer());
         options = new DefinitionOptions(ddl, "aggregate", statement.definition(), OPTIONS);
     }
 

@@ -77,7 +77,7 @@ public final class OperatorDdl {
                             .withDetail("Postfix operators are not supported.");
         }
         var function =
-                new SupportFunctions(ddl.analyzer(), ddl::requireNewerSql)
+                new SupportFunctions(ddl.analyzer())
                         .exact(
                                 options.name("function"),
                                 left == 0 ? List.of(right) : List.of(left, right));
@@ -132,7 +132,7 @@ public final class OperatorDdl {
         }
         return "none".equals(options.text(option))
                 ? 0
-                : new SupportFunctions(ddl.analyzer(), ddl::requireNewerSql)
+                : new SupportFunctions(ddl.analyzer())
                         .exact(options.name(option), option.equals("join") ? OF_JOIN : OF_RESTRICT)
                         .oid();
     }

@@ -30,7 +30,6 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.system.ObjectDependencies;
 import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.lock.TableLockMode;
-import dev.mainstay.statemachine.Feature;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -399,7 +398,6 @@ final class AlterTableState {
         var key = draft.build().rowIndex();
         boolean isInPlace =
                 key != null
-                        && ddl.allows(Feature.PRESUMED_KEYS)
                         && ddl.context.transaction().isolation() == Isolation.READ_COMMITTED
                         && before.rowIndex() == null
                         && !before.columns().isEmpty()

@@ -127,9 +127,6 @@ final class ColumnActions {
         if (!column.isGenerated()) {
             throw state(column, "is not a generated column");
         }
-        if (!table.draft.parents.isEmpty() || !ddl.view().children(table.draft.oid).isEmpty()) {
-            InheritedColumns.requireOwnExpressions(ddl);
-        }
         new ColumnDdl(ddl, table.naming).generate(table.draft, column, action.def());
         if (!column.isVirtual()) {
             table.values.put(column.number(), new Expr.Const(column.type(), -1, null, 0));

@@ -26,7 +26,6 @@ import dev.mainstay.sql.kind.ForeignKeyAction;
 import dev.mainstay.sql.kind.ForeignKeyMatch;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.sql.type.Oids;
-import dev.mainstay.statemachine.Feature;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -95,9 +94,6 @@ final class ForeignKeyDdl {
                         .withIsDeferred(constraint.attributes().initdeferred())
                         .withIsValidated(!constraint.attributes().skipValidation())
                         .enforced(constraint.attributes().isEnforced());
-        if (table.partitionKey != null && !added.isValidated()) {
-            ddl.context.transactions().require(Feature.NEWER_CONSTRAINTS);
-        }
         table.constraints.add(added);
         new ReferencedPartitions(ddl).addKeysBelow(table, added, naming);
         return added;

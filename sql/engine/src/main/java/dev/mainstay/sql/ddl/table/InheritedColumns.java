@@ -17,7 +17,6 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.kind.IdentityKind;
 import dev.mainstay.sql.type.TypeNames;
-import dev.mainstay.statemachine.Feature;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -143,12 +142,6 @@ final class InheritedColumns {
         if (isVirtual != inherited.isVirtual()) {
             throw otherKind(SqlState.INVALID_COLUMN_DEFINITION, inherited);
         }
-    }
-
-    /// Refuses during an upgrade that a child gets another generation expression than its parent.
-    /// Release 0.3 would restore a dropped child with the parent's expression.
-    static void requireOwnExpressions(DdlStatement ddl) {
-        ddl.context.transactions().require(Feature.NEWER_SQL);
     }
 
     private static SqlException otherKind(SqlState state, Column inherited) {

@@ -13,6 +13,7 @@ import dev.mainstay.sql.catalog.ExtendedStatistics;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Index.Part;
 import dev.mainstay.sql.catalog.InheritanceTree;
+import dev.mainstay.sql.catalog.KeyVersions;
 import dev.mainstay.sql.catalog.NotNull;
 import dev.mainstay.sql.catalog.NotNullConstraint;
 import dev.mainstay.sql.catalog.Relation;
@@ -27,7 +28,6 @@ import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.kind.IdentityKind;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.system.IndexColumns;
-import dev.mainstay.statemachine.Feature;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -83,10 +83,7 @@ final class LikeClause {
         for (var constraint : NotNullConstraint.of(source)) {
             var details =
                     NotNull.PLAIN
-                            .withName(
-                                    ddl.allows(Feature.NOT_NULL_CONSTRAINTS)
-                                            ? constraint.name()
-                                            : "")
+                            .withName(constraint.name())
                             .withIsNoInherit(constraint.details().isNoInherit())
                             .withComment(
                                     has(LikeOption.COMMENTS) ? constraint.details().comment() : "");
@@ -230,7 +227,7 @@ final class LikeClause {
                     part.column() == 0 ? 0 : Objects.requireNonNull(columns.get(part.column()));
             parts.add(
                     part.withColumn(column)
-                            .withKeyVersion(ddl.keyVersion())
+                            .withKeyVersion(KeyVersions.NEWEST)
                             .withCollator(part.collator().current()));
         }
         var constraint = source.constraintOf(index);

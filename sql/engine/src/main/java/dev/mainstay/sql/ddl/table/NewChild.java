@@ -174,9 +174,6 @@ final class NewChild {
         }
         var first = requireNonNull(sources.getFirst().column(column.name()));
         if (declares(column, ConstrType.GENERATED)) {
-            if (first.isGenerated()) {
-                InheritedColumns.requireOwnExpressions(ddl);
-            }
             return;
         }
         boolean hasOwn =

@@ -15,7 +15,6 @@ import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.kind.IdentityKind;
-import dev.mainstay.statemachine.Feature;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -46,16 +45,12 @@ public final class NotNullDdl {
                 .name();
     }
 
-    /// Gives a column a constraint. During an upgrade, what an older build can do without is left
-    /// out.
+    /// Gives a column a constraint.
     void put(Column column, NotNull details) {
         var stored = details;
         if (details.name()
                 .equals(DefaultNames.join(table.name, column.name(), NotNullConstraint.LABEL))) {
             stored = details.withName("");
-        }
-        if (!ddl.allows(Feature.NOT_NULL_CONSTRAINTS)) {
-            stored = stored.withName("").withOrigin(NotNull.Origin.USUAL);
         }
         int at = column.number() - 1;
         table.columns.set(
@@ -90,13 +85,6 @@ public final class NotNullDdl {
                                         table.namespace,
                                         table.constraintNames());
         put(column, details.withName(chosen).withOrigin(local()));
-        if (name != null
-                && !ddl.allows(Feature.NOT_NULL_CONSTRAINTS)
-                && !name.equals(nameOf(column))) {
-            ddl.notice(
-                    "the name \"%s\" of the not-null constraint on column \"%s\" is not kept"
-                            .formatted(name, column.name()));
-        }
     }
 
     /// Defines the constraint of a new column, if the column has one.

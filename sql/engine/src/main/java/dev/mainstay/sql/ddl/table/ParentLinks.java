@@ -133,9 +133,6 @@ final class ParentLinks {
                     "column \"%s\" in child table must be a generated column"
                             .formatted(own.name()));
         }
-        if (column.isGenerated() && !Objects.equals(own.defaultText(), column.defaultText())) {
-            InheritedColumns.requireOwnExpressions(ddl);
-        }
         new NotNullDdl(ddl, child).link(column);
         if (child.bound != null) {
             child.inheritedOnly.add(own.number());

@@ -175,7 +175,7 @@ public final class CreateRangeType {
             return List.of();
         }
         var function =
-                new SupportFunctions(ddl.analyzer(), ddl::requireNewerSql)
+                new SupportFunctions(ddl.analyzer())
                         .exact(options.name("subtype_diff"), List.of(subtype, subtype));
         var type = new StoredSqlWriter(ddl).typeName(subtype);
         var what = "range subtype diff function %s(%s, %s)".formatted(function.name(), type, type);

@@ -27,7 +27,6 @@ import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.system.TypeStorage;
-import dev.mainstay.statemachine.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -94,10 +93,6 @@ public final class DomainDdl {
 
     /// Stores a domain that has a new default or check, with the objects that their SQL names.
     private void store(UserType domain) {
-        if (!ddl.allows(Feature.DOMAIN_REFERENCES)) {
-            ddl.put(domain);
-            return;
-        }
         var rewrite = new DomainTextRewrite(domain, new Analyzer(ddl.analyzer()));
         ddl.put(domain.withReferences(rewrite.references(domain, ddl.view())));
     }
@@ -147,11 +142,8 @@ public final class DomainDdl {
         }
     }
 
-    /// An older build stores no name.
-    private NotNull notNull(@Nullable String name) {
-        return name != null && ddl.allows(Feature.NOT_NULL_CONSTRAINTS)
-                ? NotNull.PLAIN.withName(name)
-                : NotNull.PLAIN;
+    private static NotNull notNull(@Nullable String name) {
+        return name != null ? NotNull.PLAIN.withName(name) : NotNull.PLAIN;
     }
 
     /// Refuses a name for the NOT NULL constraint that a check of the domain has.

@@ -11,7 +11,6 @@ import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.GeneratedNames;
 import dev.mainstay.sql.ddl.MissingValues;
 import dev.mainstay.sql.ddl.NameAvailability;
-import dev.mainstay.sql.ddl.RowTypeUsers;
 import dev.mainstay.sql.ddl.dependency.StoredSqlRewrite;
 import dev.mainstay.sql.ddl.index.Reindex;
 import dev.mainstay.sql.ddl.table.ColumnDdl;
@@ -22,9 +21,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.kind.TypeKind;
-import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.sql.type.EnumValue;
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -154,24 +151,11 @@ public final class TypeDdl {
             throw SqlErrors.duplicateObject("enum label \"" + name + "\" already exists");
         }
         var value = labels.get(at);
-        if (!ddl.allows(Feature.FORMER_LABELS)) {
-            checkNotStoredByLabel(type);
-        } else if (labels.stream().noneMatch(label -> label.formerLabels().contains(old))) {
+        if (labels.stream().noneMatch(label -> label.formerLabels().contains(old))) {
             value = value.keepingLabel();
         }
         labels.set(at, value.renamed(name));
         return labels;
-    }
-
-    /// Throws 55000 if a column may hold the enum's labels, which the rename would make unreadable.
-    private void checkNotStoredByLabel(UserType type) {
-        var users = new RowTypeUsers(ddl, type.oid());
-        for (var table : ddl.view().relationsUsingType(type.oid())) {
-            if (table.storage() != 0
-                    && table.columns().stream().anyMatch(users::isUsedByNestedDomain)) {
-                throw ReplicatedStore.unavailable(Feature.FORMER_LABELS);
-            }
-        }
     }
 
     private static int indexOf(List<EnumValue> labels, String label) {

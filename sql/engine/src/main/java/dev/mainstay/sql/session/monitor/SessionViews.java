@@ -1,7 +1,6 @@
 package dev.mainstay.sql.session.monitor;
 
 import dev.mainstay.sql.access.RolePrivileges;
-import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.PgDatabase;
 import dev.mainstay.sql.service.ArchiveService;
 import dev.mainstay.sql.service.Backends.Activity;
@@ -277,7 +276,6 @@ public final class SessionViews implements ServerRows {
         for (var row : rows) {
             var role = MemberRows.roleOf(row, context.view());
             if (role != null) {
-                row.put("usesysid", Integer.toUnsignedLong(role.oid()));
                 row.put("usename", role.name());
             }
             row.put("client_addr", address((String) row.get("client_addr")));
@@ -299,8 +297,6 @@ public final class SessionViews implements ServerRows {
             if (!row.containsKey("query")) {
                 continue;
             }
-            // Members of older builds have only one database.
-            row.putIfAbsent("dbid", (long) BuiltInObjects.FIRST_DATABASE);
             boolean isOwn =
                     privileges != null
                             && row.get("userid") instanceof Long role

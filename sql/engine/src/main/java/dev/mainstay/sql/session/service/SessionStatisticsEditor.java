@@ -11,7 +11,6 @@ import dev.mainstay.sql.service.StatisticsEditor;
 import dev.mainstay.sql.session.SessionContext;
 import dev.mainstay.sql.txn.lock.LockWait;
 import dev.mainstay.sql.txn.lock.TableLockMode;
-import dev.mainstay.statemachine.Feature;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -44,9 +43,7 @@ record SessionStatisticsEditor(SessionContext context) implements StatisticsEdit
         var before =
                 newest != null
                         ? newest
-                        : new TableStatistics(table.oid(), -1, 0, List.of())
-                                .withStorage(
-                                        transactions.store().allows(Feature.AUTO_ANALYZE) ? -1 : 0);
+                        : new TableStatistics(table.oid(), -1, 0, List.of()).withStorage(-1);
         var after = change.apply(before);
         if (!after.equals(before)) {
             // Caches tell the versions of a table's statistics apart by their time.

@@ -23,7 +23,6 @@ import dev.mainstay.sql.subscription.TableApplier;
 import dev.mainstay.sql.txn.lock.LockWait;
 import dev.mainstay.sql.txn.lock.RowLockMode;
 import dev.mainstay.sql.type.IdentifierQuoting;
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -319,9 +318,7 @@ public final class SubscriptionSession implements AutoCloseable {
         if (store().lockOrigin().remoteLsn() != position) {
             throw altered();
         }
-        if (context.node.transactions().store().allows(Feature.NEWER_REPLICATION)) {
-            context.transaction().changeLog().setOrigin(subscription.oid());
-        }
+        context.transaction().changeLog().setOrigin(subscription.oid());
         // Rows come one by one, so the publisher's statement is complete only with its transaction.
         context.transaction().deferred().set(null, true);
     }

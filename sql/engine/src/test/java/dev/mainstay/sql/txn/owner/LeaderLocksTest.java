@@ -7,7 +7,6 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.MemoryReplica;
-import dev.mainstay.sql.txn.ReadSet;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.txn.lock.DatabaseKeys;
@@ -325,16 +324,6 @@ class LeaderLocksTest {
     }
 
     @Test
-    void inAMixedCluster_aLockThatKeepsWritersOut_renewsTheDescriptor() {
-        first.setFormat(2);
-        long before = ReadSet.revision(first.record(DESCRIPTOR));
-        var locker = writer(leader);
-        locker.tables().lock(7, SHARE, LockWait.BLOCK);
-        assertThat(ReadSet.revision(first.record(DESCRIPTOR))).isGreaterThan(before);
-        leader.commit(locker);
-    }
-
-    @Test
     void revokedLocks_areNotReclaimedFromTheNextLeader() {
         var lease = new TxnId(1, 1);
         var owner = leader.locks().openForeign(0, 1);
@@ -351,7 +340,7 @@ class LeaderLocksTest {
     void whoIsGivenUp_cannotCommit() {
         var place = leader.locks().openForeign(0, 1);
         var locker = follower.begin(Isolation.READ_COMMITTED, false, 0);
-        place.guard(locker.id(), new byte[0]);
+        place.guard(locker.id());
         locker.beginStatement(true);
         locker.put(ROW, new byte[] {1});
 
@@ -365,7 +354,7 @@ class LeaderLocksTest {
         var attempt = follower.attempt("order 1");
         var place = leader.locks().openForeign(0, 1);
         var locker = follower.begin(Isolation.READ_COMMITTED, false, 0);
-        place.guard(locker.id(), new byte[0]);
+        place.guard(locker.id());
         place.commitUnder(attempt.id());
 
         leader.locks().revoke(null, List.of(place), Deadline.now());

@@ -33,11 +33,6 @@ public final class RowStore implements AutoCloseable {
         return size;
     }
 
-    /// Returns the size on the heap.
-    public long bytes() {
-        return bytes;
-    }
-
     public boolean isOnDisk() {
         return file != null;
     }

@@ -4,7 +4,6 @@ import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.txn.StoredValue;
 import dev.mainstay.sql.txn.Transaction;
-import dev.mainstay.statemachine.Feature;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -65,16 +64,12 @@ public final class StoredEntries {
     }
 
     /// Computes the entries of a stored row. A row on which an expression fails counts as having
-    /// none, since users must be able to correct or delete it. That may leave a stale entry in a
-    /// valid index, which a member of an older release would trust.
+    /// none, since users must be able to correct or delete it.
     private List<IndexKeys.Entry> computed(byte[] key, @Nullable Object[] row) {
         try {
             return builder.entries(key, row);
         } catch (SqlException e) {
-            boolean mayBeStale =
-                    !index.isValid()
-                            || (index.mayHaveStaleEntries()
-                                    && transaction.store().allows(Feature.ENTRY_RECORDS));
+            boolean mayBeStale = !index.isValid() || index.mayHaveStaleEntries();
             if (mayBeStale && !e.isOfSessionOrNode()) {
                 return List.of();
             }

@@ -10,10 +10,8 @@ import dev.mainstay.sql.row.RowFormat;
 import dev.mainstay.sql.table.layout.TableLayout;
 import dev.mainstay.sql.txn.KeyCursor;
 import dev.mainstay.sql.txn.StoredValue;
-import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.RowId;
-import dev.mainstay.statemachine.Feature;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -54,9 +52,6 @@ public final class ScanProjection {
         boolean hasSystemColumn = false;
         for (int column : columns) {
             hasSystemColumn |= column < WHOLE;
-            if (column == TidLookup.CTID) {
-                checkAllowed(column, source.transaction());
-            }
         }
         codec = source.format();
         readsOnlyColumns = codec instanceof RowCodec && !hasSystemColumn;
@@ -124,13 +119,6 @@ public final class ScanProjection {
             case TABLE -> (long) layout.table().oid();
             default -> throw SqlException.unsupported("this system column");
         };
-    }
-
-    /// Refuses `ctid` while an older node could not read a table that stores it.
-    public static void checkAllowed(int column, Transaction transaction) {
-        if (column == TidLookup.CTID) {
-            transaction.store().require(Feature.SYSTEM_COLUMNS);
-        }
     }
 
     /// Returns the `xmin` that a row carries (see `LastWrite`), or else that of its revision.

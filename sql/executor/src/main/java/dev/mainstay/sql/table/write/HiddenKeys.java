@@ -6,7 +6,6 @@ import dev.mainstay.sql.table.layout.TableLayout;
 import dev.mainstay.sql.txn.PrivateRanges;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.type.Oids;
-import dev.mainstay.statemachine.Feature;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +29,6 @@ final class HiddenKeys {
     private final int storage;
     private final PrivateRanges ranges;
     private final LongSupplier numbers;
-    private final long firstNumber;
     private final KeyBuilder sink = new KeyBuilder();
 
     /// Encodes the first column; null once rows are numbered.
@@ -41,10 +39,8 @@ final class HiddenKeys {
         storage = table.storage();
         ranges = transaction.privateRanges();
         boolean isNew = TableLayout.isPrivate(table, transaction);
-        boolean isAllowed = transaction.store().allows(Feature.PRESUMED_KEYS);
         numbers = rowNumbers.forStatement(table, transaction, isNew);
-        firstNumber = isAllowed ? BEHIND_PRESUMED : 0;
-        if (isAllowed && isNew && !table.columns().isEmpty() && !table.column(1).isDropped()) {
+        if (isNew && !table.columns().isEmpty() && !table.column(1).isDropped()) {
             var type = layout.types().getFirst();
             presumed = TYPES.contains(type.oid()) ? KeyEncoder.of(type, 1) : null;
         }
@@ -62,6 +58,6 @@ final class HiddenKeys {
             }
         }
         presumed = null;
-        return TableLayout.numbered(storage, firstNumber + numbers.getAsLong());
+        return TableLayout.numbered(storage, BEHIND_PRESUMED + numbers.getAsLong());
     }
 }

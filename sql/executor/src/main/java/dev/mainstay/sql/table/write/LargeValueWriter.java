@@ -7,10 +7,8 @@ import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.row.LargeValueSink;
 import dev.mainstay.sql.table.layout.TableLayout;
 import dev.mainstay.sql.txn.Transaction;
-import dev.mainstay.sql.type.NewerValue;
 import dev.mainstay.sql.type.ValueIdentity;
 import dev.mainstay.sql.type.ValueLimit;
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.tuning.Thresholds;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -28,8 +26,6 @@ final class LargeValueWriter implements LargeValueSink {
     private final LastWrite lastWrite;
     private final RowLogger log;
     private final int rowBytesMax;
-    private final boolean allowsSearchable;
-    private final boolean allowsNewerValues;
 
     LargeValueWriter(TableLayout layout, Execution execution, RowNumbers numbers, RowLogger log) {
         this.log = log;
@@ -37,10 +33,7 @@ final class LargeValueWriter implements LargeValueSink {
         transaction = execution.transaction();
         lastWrite = LastWrite.of(execution);
         this.numbers = numbers;
-        var store = transaction.store();
-        rowBytesMax = store.allows(Feature.LARGE_VALUES) ? store.rowBytesMax() : Integer.MAX_VALUE;
-        allowsSearchable = store.allows(Feature.BINARY_JSONB);
-        allowsNewerValues = store.allows(Feature.NEWER_VALUES);
+        rowBytesMax = transaction.store().rowBytesMax();
     }
 
     /// Encodes a new row. Its references belong to another row, as in a table rewrite, so their
@@ -51,9 +44,6 @@ final class LargeValueWriter implements LargeValueSink {
 
     /// Encodes a row that [#keepUnchanged] has returned.
     byte[] encode(byte[] key, @Nullable Object[] row) {
-        if (!allowsNewerValues && NewerValue.isAmong(row)) {
-            transaction.store().require(Feature.NEWER_VALUES);
-        }
         return lastWrite.put(layout, key, layout.codec().encode(row, this));
     }
 
@@ -106,7 +96,7 @@ final class LargeValueWriter implements LargeValueSink {
 
     @Override
     public boolean allowsSearchable() {
-        return allowsSearchable;
+        return true;
     }
 
     @Override

@@ -12,7 +12,6 @@ import dev.mainstay.sql.table.scan.ScanProjection;
 import dev.mainstay.sql.txn.StoredValue;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.type.RowId;
-import dev.mainstay.statemachine.Feature;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -58,9 +57,7 @@ public final class LastWrite {
                                         .anyMatch(one -> LargeValues.uses(one, 0, first + i)))
                         .toArray();
         for (int i : used) {
-            ScanProjection.checkAllowed(attributes.get(i), transaction);
             if (attributes.get(i) == ScanProjection.XMIN) {
-                transaction.store().require(Feature.SYSTEM_COLUMNS);
                 storesXmin = true;
             }
         }

@@ -107,10 +107,7 @@ public interface LockOwner {
 
     /// Announces that the transaction with this id is about to write to the log, so that the leader
     /// annuls it before it revokes the locks. Returns the term in which the locks are held.
-    ///
-    /// @param descriptor the key of a table descriptor that needs a new revision (see
-    ///   `DescriptorRenewals`); else empty
-    long guard(long number, byte[] descriptor);
+    long guard(long number);
 
     /// Returns a new transaction id for which [#guard] needs no round trip, or 0 if there is none.
     /// No id is returned twice.

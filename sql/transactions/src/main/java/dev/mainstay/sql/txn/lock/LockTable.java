@@ -371,20 +371,6 @@ public final class LockTable {
         }
     }
 
-    /// Atomically moves one owner's lock on a key to another owner.
-    public void handOver(Owner from, Owner to, Key key) {
-        change(() -> {
-            var queue = completeQueue(key);
-            var modes = spilled.reduce(from, key, 0) ? queue.holders.remove(from) : null;
-            if (modes != null) {
-                from.held.remove(queue);
-                to.held.add(queue);
-                queue.add(to, modes);
-            }
-            wake(queue);
-        });
-    }
-
     /// Gives an owner modes of a table that a node's cache holds, and so are free.
     public void addHolder(Owner owner, Key table, int modes) {
         change(() -> {

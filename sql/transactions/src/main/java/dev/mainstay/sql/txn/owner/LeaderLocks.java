@@ -17,7 +17,6 @@ import dev.mainstay.sql.txn.lock.RowPosition;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.sql.txn.store.Recency;
 import dev.mainstay.sql.txn.store.ReplicatedStore;
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.support.Deadline;
@@ -68,7 +67,6 @@ public final class LeaderLocks {
     private final LocalLockOwners own;
     private final LockTable table;
     private final FollowingRequests following;
-    private final DescriptorRenewals renewals;
     private final CachedLocks cached = new CachedLocks();
 
     /// The ids of other nodes' open transactions that write to the log, with their newest owners.
@@ -110,7 +108,6 @@ public final class LeaderLocks {
         everyTerm = new LockTerm(LockTable.EVERY_TERM, store);
         newest = everyTerm;
         this.store = store;
-        renewals = new DescriptorRenewals(store);
     }
 
     private LockTerm enter(long number) {
@@ -129,7 +126,6 @@ public final class LeaderLocks {
             return;
         }
         table.beginTerm(number);
-        renewals.forget();
         var term = new LockTerm(number, store);
         newest = term;
         Thread.ofVirtual().name("sql-lock-grace").start(() -> term.runGracePeriod(own));
@@ -201,10 +197,8 @@ public final class LeaderLocks {
                 break;
             }
         }
-        if (store.allows(Feature.LOCK_TERMS)) {
-            handOver = HandOver.SEALED;
-            awaitUntil(Deadline.in(STILL), () -> committing.get() == 0);
-        }
+        handOver = HandOver.SEALED;
+        awaitUntil(Deadline.in(STILL), () -> committing.get() == 0);
         return () -> handOver = HandOver.NONE;
     }
 
@@ -286,10 +280,9 @@ public final class LeaderLocks {
     /// annulled in the log first, so that the node can neither commit under these locks nor reclaim
     /// them from a later leader.
     ///
-    /// @param lease see [LockOwner.Tenure]; null for a node of an older build
+    /// @param lease see [LockOwner.Tenure]; null if the node has asked for none
     /// @param leaseEnd until when the node may rely on its advisory locks
     public void revoke(@Nullable TxnId lease, Collection<Owner> owners, Deadline leaseEnd) {
-        renewals.forget();
         var live = owners.stream().filter(owner -> !owner.isLost()).findAny();
         if (lease != null && live.isPresent()) {
             Annulment.await(store, lease, live.get());
@@ -486,17 +479,12 @@ public final class LeaderLocks {
         }
 
         @Override
-        public long guard(long number, byte[] descriptor) {
-            if (descriptor.length == 0) {
-                beginCommit();
-            }
+        public long guard(long number) {
+            beginCommit();
             checkNotLost();
             if (isForeign) {
                 guarded.add(new TxnId(0, number));
                 foreign.put(number, this);
-            }
-            if (descriptor.length > 0) {
-                renewals.renew(Key.copyOf(descriptor));
             }
             return term.number;
         }
@@ -528,12 +516,6 @@ public final class LeaderLocks {
             if (isForeign) {
                 guarded.add(id);
             }
-        }
-
-        /// Moves one lock to another owner. Nodes of older builds release single locks this way.
-        public void handOver(Key key, Owner heir) {
-            heir.isWriting = true;
-            table.handOver(owner, heir.owner, key);
         }
 
         @Override

@@ -33,7 +33,6 @@ import org.jspecify.annotations.Nullable;
 /// reclaim them. `held` and `owner` change only under `mutex`, which is never held during a wait
 /// for a lock.
 public final class OwnedLocks {
-    private static final byte[] NO_TABLE = {};
 
     private final LocalLockOwners owners;
     private final int session;
@@ -381,7 +380,7 @@ public final class OwnedLocks {
             if (commit.high() != 0) {
                 present.commitUnder(commit);
             }
-            long term = present.guard(number, NO_TABLE);
+            long term = present.guard(number);
             if (term != other.tenure().term() || other.isLost() || present.isLost()) {
                 throw new LostException();
             }
@@ -431,16 +430,11 @@ public final class OwnedLocks {
     public void announce(long number) {
         var _ =
                 atLeader(present -> {
-                    present.guard(number, NO_TABLE);
+                    present.guard(number);
                     record(present, List.of());
                     announced = number;
                     return true;
                 });
-    }
-
-    /// See [DescriptorRenewals].
-    public void renew(long number, byte[] descriptor) {
-        var _ = atLeader(present -> present.guard(number, descriptor));
     }
 
     private <T> T timed(Supplier<T> work) {
@@ -518,7 +512,7 @@ public final class OwnedLocks {
         // The load comes first, because the leader waits for spilled locks only until they are
         // reserved.
         if (announced != 0) {
-            next.guard(announced, NO_TABLE);
+            next.guard(announced);
         }
         if (!held.reclaim(former.tenure(), next, () -> reserver = next)) {
             loss = loss.and(held);

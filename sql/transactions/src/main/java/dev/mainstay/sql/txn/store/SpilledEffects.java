@@ -16,7 +16,4 @@ public interface SpilledEffects extends Iterable<SpilledEffects.OfKey> {
     /// Returns a new iterator over all keys in ascending order. Each key comes once.
     @Override
     Iterator<OfKey> iterator();
-
-    /// Returns an estimate of the bytes of all keys and values.
-    long bytes();
 }

@@ -1,22 +1,14 @@
 package dev.mainstay.sql.type.json.path;
 
 import dev.mainstay.sql.type.Json;
-import dev.mainstay.sql.type.NewerValue;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// A jsonpath. A path from storage is parsed only when it runs, so that a path of any depth can be
 /// read, compared and dumped. Thread-safe.
-public final class JsonPath implements NewerValue {
-
-    /// A quoted string, or the start of a method that PostgreSQL 15 lacks.
-    private static final Pattern STRING_OR_NEWER_METHOD =
-            Pattern.compile(
-                    "\"(?:[^\"\\\\]++|\\\\.)*+\""
-                        + "|(\\.(?:bigint|boolean|date|decimal|integer|number|string|time\\w*)\\()");
+public final class JsonPath {
 
     /// @param isLax true in lax mode, which unwraps arrays and ignores structural errors
     record Tree(boolean isLax, Node root, boolean hasKeyValue) {}
@@ -47,14 +39,6 @@ public final class JsonPath implements NewerValue {
     /// Returns whether the path calls `keyvalue()` anywhere.
     public boolean hasKeyValue() {
         return tree().hasKeyValue();
-    }
-
-    @Override
-    public boolean isNewer() {
-        return STRING_OR_NEWER_METHOD
-                .matcher(text())
-                .results()
-                .anyMatch(one -> one.group(1) != null);
     }
 
     private Tree tree() {
