@@ -1,57 +1,32 @@
 package dev.mainstay.server;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.client.proto.LeaseGrpc;
 import dev.mainstay.client.proto.LeaseRevokeRequest;
 import dev.mainstay.client.proto.LeaseTimeToLiveRequest;
-import dev.mainstay.consensus.Bootstrap;
-import dev.mainstay.server.archive.folder.ArchiveFolder;
-import dev.mainstay.server.archive.recovery.ArchiveRestore;
-import dev.mainstay.server.archive.recovery.ArchiveVerification;
-import dev.mainstay.server.archive.recovery.RecoveryPlan;
-import dev.mainstay.server.archive.recovery.RecoveryProgress;
-import dev.mainstay.server.archive.recovery.RecoveryTarget;
-import dev.mainstay.server.archive.store.ArchiveFiles;
-import dev.mainstay.server.archive.store.TransferMonitor;
-import dev.mainstay.server.backup.InitialState;
-import dev.mainstay.server.cli.remote.MemberAddresses;
-import dev.mainstay.server.restore.ClusterSeeding;
 import dev.mainstay.statemachine.storage.RocksByteStore;
 import dev.mainstay.statemachine.storage.RocksSettings;
 import dev.mainstay.statemachine.storage.StorageFailure;
 import dev.mainstay.support.Await;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.URI;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
-import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Opens a data directory, a backup and an archive that release 0.3 wrote. The script
-/// `/formats/3/make` has filled them from `early.sql` and `late.sql`, and has recorded the
-/// release's answers to `queries.sql`. Each of the three has two large transactions whose intents
-/// are not folded, and two slots that have read nothing.
-class FormatThreeTest implements RecoveryProgress {
+/// `/formats/make` has filled them from `early.sql` and `late.sql`, and has recorded the release's
+/// answers to `queries.sql`. Each of the three has two large transactions whose intents are not
+/// folded, and two slots that have read nothing.
+class FormatThreeTest {
 
     @TempDir private Path folder;
 
     private InProcessNode node;
-
-    @Override
-    public TransferMonitor begin(String phase, long bytes) {
-        return TransferMonitor.NONE;
-    }
-
-    @Override
-    public void say(String line) {}
 
     @BeforeEach
     void configure() throws Exception {
@@ -70,7 +45,7 @@ class FormatThreeTest implements RecoveryProgress {
             awaitRebuiltIndexes();
             // The rebuild has waited for format 4, which would allow leases.
             node.awaitSql("show ha.read_leases", "off");
-            try (var connection = connect("postgres")) {
+            try (var connection = released().connect("postgres")) {
                 checkRenamedLabels(connection);
             }
         }
@@ -85,51 +60,32 @@ class FormatThreeTest implements RecoveryProgress {
     }
 
     @Test
+    @Tag("long")
+    @Tag("release")
+    @Tag("recovery")
     void theBackup_restoresWhole() throws Exception {
-        OldData.unpack("/formats/3/backup.zip", folder);
-        restore(InitialState.ofBackup(folder.resolve("backup")));
+        released().restoreBackup();
         checkWhole(true, "1");
     }
 
     @Test
+    @Tag("long")
+    @Tag("release")
+    @Tag("recovery")
     void theArchive_verifies_andRestoresWholeToAPointInItsLog() throws Exception {
-        var archive = folder.resolve("archive");
-        OldData.unpack("/formats/3/archive.zip", archive);
-        try (var files = ArchiveFiles.open("file://" + archive, node.config().archive())) {
-            var timeline = new ArchiveFolder(files, archive.toFile().list()[0]);
-            new ArchiveVerification(timeline, folder.resolve("scratch"), this).run();
-            var target = RecoveryTarget.ofName("before the mistake");
-            restore(ArchiveRestore.checked(RecoveryPlan.of(files, null, target, this), this));
-        }
+        released().restoreArchive();
         checkWhole(true, "0");
-    }
-
-    private void restore(InitialState state) throws Exception {
-        try (var seeding = new ClusterSeeding(node.config().directory())) {
-            state.writeTo(seeding.image());
-            var self = MemberAddresses.member(node.id(), node.config());
-            seeding.finish(new Bootstrap(node.id(), 1, List.of(self)));
-        }
     }
 
     /// @param mistakes the number of rows in the table that was filled after the restore point
     private void checkWhole(boolean isRestored, String mistakes) throws Exception {
         try (var _ = Node.start(node.config())) {
             node.awaitSql("select pg_is_in_recovery()", "f");
-            try (var holder = connect("postgres");
-                    var connection = connect("postgres")) {
+            try (var holder = released().connect("postgres");
+                    var connection = released().connect("postgres")) {
                 // The leader's rebuild would replace the release's indexes during the checks.
                 run(holder, "begin", "lock doc, diary in share update exclusive mode");
-                if (isRestored) {
-                    // A restored slot waits until somebody confirms its consumer's position.
-                    run(
-                            connection,
-                            "select pg_replication_slot_advance(slot_name, confirmed_flush_lsn)"
-                                    + " from pg_replication_slots");
-                }
-                checkAnswers(connection);
-                Await.until("the intents are folded", this::isFolded);
-                checkAnswers(connection);
+                released().checkAnswers(connection, isRestored);
                 node.awaitSql("create extension amcheck", "");
                 checkIndexes(connection);
                 checkWrites(connection);
@@ -140,16 +96,8 @@ class FormatThreeTest implements RecoveryProgress {
         }
     }
 
-    private Connection connect(String database) throws SQLException {
-        return DriverManager.getConnection(
-                "jdbc:postgresql://127.0.0.1:%d/%s?user=postgres&preferQueryMode=simple"
-                        .formatted(node.config().listen().sqlPort(), database));
-    }
-
-    private static List<String> lines(String file) throws IOException {
-        try (var in = FormatThreeTest.class.getResourceAsStream("/formats/3/" + file)) {
-            return new String(in.readAllBytes(), UTF_8).lines().toList();
-        }
+    private ReleasedFiles released() {
+        return new ReleasedFiles(3, folder, node);
     }
 
     private static void run(Connection connection, String... statements) throws SQLException {
@@ -157,29 +105,6 @@ class FormatThreeTest implements RecoveryProgress {
             for (var text : statements) {
                 statement.execute(text);
             }
-        }
-    }
-
-    private static void checkAnswers(Connection connection) throws Exception {
-        var queries = lines("queries.sql");
-        var recorded = lines("answers.txt");
-        for (var query : queries) {
-            var expected =
-                    recorded.stream()
-                            .skip(recorded.indexOf(query) + 1L)
-                            .takeWhile(line -> !queries.contains(line))
-                            .toList();
-            assertThat(OldData.ask(connection, query)).as(query).isNotEmpty().isEqualTo(expected);
-        }
-    }
-
-    private boolean isFolded() {
-        var page = "http://127.0.0.1:%d/metrics".formatted(node.config().listen().httpPort());
-        try (var in = URI.create(page).toURL().openStream()) {
-            return new String(in.readAllBytes(), UTF_8)
-                    .contains("\nmainstay_store_unfolded_transactions 0");
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 
@@ -241,7 +166,7 @@ class FormatThreeTest implements RecoveryProgress {
     }
 
     private void checkSecondDatabase(String mistakes) throws SQLException {
-        try (var second = connect("second")) {
+        try (var second = released().connect("second")) {
             run(
                     second,
                     "insert into note (text) values ('new')",

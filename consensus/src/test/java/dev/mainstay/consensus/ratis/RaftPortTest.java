@@ -26,6 +26,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
@@ -117,6 +119,18 @@ class RaftPortTest {
         var port = open(RaftPortTest::confirmed);
 
         assertThat(ask(port, 7)).isEqualTo(7);
+    }
+
+    @Test
+    void aFollowerOfAnOldRelease_isRefused() throws IOException {
+        var address = "127.0.0.1:" + open(RaftPortTest::confirmed).getInetSocketAddress().getPort();
+        var self = RaftGroupMemberId.valueOf(RatisTypes.peerId(CALLER), RaftGroupId.randomId());
+        try (var connection =
+                new MemberConnection(
+                        WireFormat.Kind.HEARTBEAT, CALLED_ID, () -> address, PeerEncryption.NONE)) {
+            assertThatThrownBy(() -> new ReleaseCheck().require(self, CALLED_ID, connection))
+                    .hasMessage(ReleaseCheck.TOO_OLD);
+        }
     }
 
     @Test

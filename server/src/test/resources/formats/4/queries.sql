@@ -1,0 +1,12 @@
+select count(*), sum(n), md5(string_agg(t::text, '' order by id)) from bulk t;
+select * from doc order by id;
+select id, body -> 'n' from doc where upper(title) = 'RENAMED';
+select id from doc order by place <-> '[6.9,1]' limit 2;
+select min(t::text) from titles t;
+select * from booking;
+select conname, pg_get_constraintdef(oid) from pg_constraint where conname in ('small', 'booking_pkey') order by 1;
+select n_distinct from pg_stats_ext;
+select rolconfig, pg_has_role('ann', 'staff', 'usage'), has_table_privilege('ann', 'doc', 'maintain') from pg_roles where rolname = 'ann';
+select current_setting('max_connections'), current_setting('ha.read_leases'), datctype from pg_database where datname = 'second';
+select key, value, create_revision, mod_revision, version, lease from kv order by key;
+select count(*), md5(string_agg(lsn || data, '' order by n)) from pg_logical_slot_peek_changes('decoded', null, null, 'include-xids', 'off', 'skip-empty-xacts', 'on') with ordinality c (lsn, xid, data, n);
