@@ -51,13 +51,16 @@ class StoppedClusterTest {
             behind.awaitSql("insert into t values ('new') on conflict do nothing", "");
             var formats =
                     "select cluster_format || ' ' || newest_format from ha.upgrade_status where"
-                        + " name = 'n1'";
+                            + " name = 'n1'";
             behind.awaitSql("select min(cluster_format) from ha.upgrade_status", "4");
             behind.awaitSql("show ha.read_leases", "off");
             long cluster = behind.probe().cluster();
             assertThatThrownBy(
                             () -> behind.call(to -> OldDownstream.pull(to, cluster, late.member())))
                     .hasMessageContaining("too old");
+            try (var _ = neighbour(late, Build.UNNUMBERED, 0)) {
+                behind.awaitSql("select role from ha.members where name = 'n1'", "down");
+            }
             try (var _ = late.run()) {
                 late.awaitSql(KEYS + "t", format == 1 ? "new" : "flushed,logged,missed,new");
                 behind.awaitSql(formats, "4 4");

@@ -3,7 +3,6 @@ package dev.mainstay.server.cluster;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.server.gateway.Downstream;
-import dev.mainstay.server.gateway.FormatGate;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Members.MemberReport;
 import dev.mainstay.server.release.Build;
@@ -25,8 +24,7 @@ record NodeStatuses(Gateway gateway, PositionHistory past) {
         var member = report.member();
         long shown = progress == null ? report.applied() : progress.shown().index();
         var rounded = shown < 0 ? null : past.lsn(shown);
-        int format = progress == null ? new FormatGate(gateway).of(member) : progress.format();
-        var build = Build.ofMember(report.version(), format);
+        var build = Build.parse(report.version());
         return new Node(
                 member.id().name(),
                 report.role(),

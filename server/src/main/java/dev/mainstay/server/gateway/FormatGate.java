@@ -110,13 +110,6 @@ public final class FormatGate {
         return setting(gateway.store(), FOUNDED) != null;
     }
 
-    /// Returns the newest format that a member is known to read, without asking the member.
-    public int of(Member member) {
-        var raisedFrom = setting(gateway.store(), RAISED_FROM);
-        int published = parse(setting(gateway.store(), name(member.id())));
-        return Math.max(published, raisedFrom == null ? inUse() : parse(raisedFrom));
-    }
-
     /// Returns why this build must not serve the store's data; null if it may.
     public static @Nullable String refusal(Store store) {
         int format = inUse(store);

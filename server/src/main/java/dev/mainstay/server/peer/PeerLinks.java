@@ -12,6 +12,7 @@ import dev.mainstay.consensus.ReadIndexRounds;
 import dev.mainstay.server.gateway.Leases.Answer;
 import dev.mainstay.server.gateway.PeerCalls;
 import dev.mainstay.server.gateway.PendingCommand;
+import dev.mainstay.server.release.Build;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.support.Deadline;
 import io.grpc.Channel;
@@ -363,6 +364,10 @@ public final class PeerLinks implements Peers, PeerCalls {
             var r =
                     blockingStub(member, timeout)
                             .report(ReportRequest.newBuilder().setGroup(group).build());
+            if (r.getVersion().equals(Build.UNNUMBERED)) {
+                // A member of such an old release gets no entries, and so counts as down.
+                return Optional.empty();
+            }
             return Optional.of(
                     new Report(
                             r.getRole(),

@@ -50,18 +50,8 @@ public record Build(String version, @Nullable String commit) {
         return info;
     }
 
-    /// Returns the build of a member.
-    ///
-    /// @param reported the member's [#toString]
-    /// @param format the newest format that the member reads. Each of the releases that report no
-    ///   number of their own has its own format.
-    public static Build ofMember(String reported, int format) {
-        return reported.equals(UNNUMBERED) && format <= 3
-                ? new Build("0." + format + ".0", null)
-                : parse(reported);
-    }
-
-    private static Build parse(String text) {
+    /// Reads what [#toString] returns.
+    public static Build parse(String text) {
         var parts = text.split("\\+", 2);
         return new Build(parts[0], parts.length == 1 || parts[1].equals(UNKNOWN) ? null : parts[1]);
     }

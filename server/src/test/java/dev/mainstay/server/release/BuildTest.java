@@ -24,20 +24,12 @@ class BuildTest {
             "git -c user.name=test -c user.email=test@localhost -c commit.gpgsign=false";
 
     @ParameterizedTest
-    @CsvSource({
-        "0.1.0-SNAPSHOT,       1, 0.1.0,",
-        "0.1.0-SNAPSHOT,       2, 0.2.0,",
-        "0.1.0-SNAPSHOT,       3, 0.3.0,",
-        "0.1.0-SNAPSHOT,       4, 0.1.0-SNAPSHOT,",
-        "0.4.0,                3, 0.4.0,",
-        "0.4.0+1a2b3c4d-dirty, 4, 0.4.0, 1a2b3c4d-dirty"
-    })
-    void aMember_isShownByItsRelease(
-            String reported, int format, String version, @Nullable String commit) {
-        var build = Build.ofMember(reported, format);
+    @CsvSource({"0.4.0, 0.4.0,", "0.4.0+1a2b3c4d-dirty, 0.4.0, 1a2b3c4d-dirty"})
+    void aMember_isShownByItsRelease(String reported, String version, @Nullable String commit) {
+        var build = Build.parse(reported);
 
         assertThat(build).isEqualTo(new Build(version, commit));
-        assertThat(Build.ofMember(build.toString(), format)).isEqualTo(build);
+        assertThat(Build.parse(build.toString())).isEqualTo(build);
     }
 
     @Test
