@@ -40,15 +40,10 @@ final class AppendCompletions extends ForwardingExecutorService {
 
     /// Replaces the division's pool.
     static AppendCompletions install(RaftServer.Division division) {
-        try {
-            var field = division.getClass().getDeclaredField("serverExecutor");
-            field.setAccessible(true);
-            var completions = new AppendCompletions((ExecutorService) field.get(division));
-            field.set(division, completions);
-            return completions;
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("Ratis' divisions have changed", e);
-        }
+        var completions =
+                new AppendCompletions((ExecutorService) RatisInternals.EXECUTOR.get(division));
+        RatisInternals.EXECUTOR.set(division, completions);
+        return completions;
     }
 
     /// Runs a request that waits for nothing.

@@ -17,25 +17,14 @@ record CandidateTimeout(RaftServer.Division division, DivisionProperties configu
 
     /// Replaces the division's timeouts.
     static void install(RaftServer.Division division) {
-        try {
-            var field = division.getClass().getDeclaredField("divisionProperties");
-            field.setAccessible(true);
-            field.set(division, new CandidateTimeout(division, division.properties()));
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("Ratis' divisions have changed", e);
-        }
+        RatisInternals.PROPERTIES.set(
+                division, new CandidateTimeout(division, division.properties()));
     }
 
     /// Ends the short timeout of a member that has just started. Ratis would keep that timeout for
     /// as long as the member stays a candidate.
     static void endFirstElection(RaftServer.Division division) {
-        try {
-            var end = division.getClass().getDeclaredMethod("setFirstElection", Object.class);
-            end.setAccessible(true);
-            end.invoke(division, "a request for votes");
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("Ratis' elections have changed", e);
-        }
+        RatisInternals.SET_FIRST_ELECTION.invoke(division, "a request for votes");
     }
 
     @Override

@@ -62,15 +62,8 @@ final class IdleAppender extends LogAppenderBase {
     /// Removes the leader from its own followers. Ratis would count that follower's empty log too,
     /// and could not commit with one of three voters down.
     private static void forget(LeaderState leader, RaftPeerId self) {
-        try {
-            var followers = leader.getClass().getDeclaredField("followerInfoMap");
-            followers.setAccessible(true);
-            var map = followers.getType().getDeclaredField("map");
-            map.setAccessible(true);
-            ((Map<?, ?>) map.get(followers.get(leader))).remove(self);
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("Ratis' leaders have changed", e);
-        }
+        var followers = RatisInternals.FOLLOWERS.get(leader);
+        ((Map<?, ?>) RatisInternals.FOLLOWERS_BY_ID.get(followers)).remove(self);
     }
 
     @Override

@@ -12,7 +12,6 @@ import dev.mainstay.consensus.Peers;
 import dev.mainstay.consensus.Role;
 import dev.mainstay.consensus.StateMachine;
 import java.io.IOException;
-import java.lang.reflect.Method;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.util.Comparator;
@@ -91,7 +90,6 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
     private final long firstEnd;
 
     private final MetadataCopy vote;
-    private final Method candidacy;
 
     private RatisServer(Plan plan, RaftServer server, RaftServer.Division division) {
         this.groupId = plan.groupId();
@@ -100,7 +98,6 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
         this.server = server;
         this.division = division;
         this.vote = MetadataCopy.vote(plan.identity());
-        this.candidacy = candidacy(division);
         this.firstEnd = lastIndex();
     }
 
@@ -142,6 +139,7 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
         ExitUtils.disableSystemExit();
         RaftServer server = null;
         try {
+            RatisInternals.resolve();
             for (var file : MetadataCopy.all(plan.identity())) {
                 file.restore();
             }
@@ -157,7 +155,7 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
             // The member may have stopped during its promotion.
             new ReplicaRole(division).follow();
             return new RatisServer(plan, server, division);
-        } catch (IOException | RuntimeException | AssertionError e) {
+        } catch (IOException | RuntimeException | AssertionError | LinkageError e) {
             closeQuietly(server);
             ExitUtils.clear();
             throw new CannotStartException(
@@ -314,11 +312,7 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
     }
 
     private void becomeCandidate() {
-        try {
-            candidacy.invoke(division, false);
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("the election could not be started", e);
-        }
+        RatisInternals.CHANGE_TO_CANDIDATE.invoke(division, false);
     }
 
     /// Campaigns after the leader's process has exited. Followers start at staggered times, so that
@@ -342,17 +336,6 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
     private boolean isLeaderless(MemberId dead) {
         var leader = leaderId();
         return leader == null || leader.equals(dead);
-    }
-
-    /// Finds Ratis' method for starting an election, which is in a non-public class.
-    private static Method candidacy(RaftServer.Division division) {
-        try {
-            var method = division.getClass().getDeclaredMethod("changeToCandidate", boolean.class);
-            method.setAccessible(true);
-            return method;
-        } catch (NoSuchMethodException e) {
-            throw new IllegalStateException("Ratis' elections have changed", e);
-        }
     }
 
     long termBefore(long term) {

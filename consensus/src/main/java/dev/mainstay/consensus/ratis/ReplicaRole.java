@@ -1,6 +1,5 @@
 package dev.mainstay.consensus.ratis;
 
-import java.lang.reflect.Method;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
@@ -69,37 +68,14 @@ final class ReplicaRole {
         var due = isVoter ? RaftPeerRole.FOLLOWER : RaftPeerRole.LISTENER;
         var life = division.getInfo().getLifeCycleState();
         if (life == LifeCycle.State.STARTING) {
-            call(division, method(division, "startAsPeer", RaftPeerRole.class), due);
+            RatisInternals.START_AS_PEER.invoke(division, due);
         } else if (life == LifeCycle.State.RUNNING && part != due) {
-            call(
-                    division,
-                    method(division, "setRole", RaftPeerRole.class, Object.class),
-                    due,
-                    REASON);
+            RatisInternals.SET_ROLE.invoke(division, due, REASON);
         }
     }
 
     /// Marks a replica as caught up, so that the leader does not wait for it in later changes.
     static void hasJoined(FollowerInfo replica) {
-        call(replica, method(replica, "catchUp"));
-    }
-
-    private static void call(Object on, Method method, Object... arguments) {
-        try {
-            method.invoke(on, arguments);
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("a member without a vote cannot play its part", e);
-        }
-    }
-
-    /// Finds a method of one of Ratis' non-public classes.
-    private static Method method(Object of, String name, Class<?>... parameters) {
-        try {
-            var method = of.getClass().getDeclaredMethod(name, parameters);
-            method.setAccessible(true);
-            return method;
-        } catch (NoSuchMethodException e) {
-            throw new IllegalStateException("Ratis' members without a vote have changed", e);
-        }
+        RatisInternals.CATCH_UP.invoke(replica);
     }
 }
