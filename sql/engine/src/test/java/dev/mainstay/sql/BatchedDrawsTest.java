@@ -80,6 +80,8 @@ class BatchedDrawsTest {
                 "insert into t (v) select * from (table source for update) locked",
                 "with u as (update source set v = v returning v) insert into t (v) table u",
                 "insert into t (v) select fresh(v) from source",
+                "create aggregate latest(*) (sfunc = fresh, stype = int); insert into t (v) select"
+                        + " latest(*) over (order by v) from source",
                 "alter table t add w int default fresh(1); copy t (v) from stdin"
             })
     void aStatementThatCanSeeLaterCommits_drawsEachValueInItsTurn(String statement) {

@@ -22,6 +22,7 @@ class DiagnosisWithoutMajorityTest {
             create function add(int, text) returns int stable language sql as 'select value()';
             create aggregate total(text) (sfunc = add, stype = int);
             create operator <+> (function = add, leftarg = int, rightarg = text);
+            create operator <@> (function = lo_get, rightarg = oid); select lo_from_bytea(1, 'a');
             create domain low as int check (value <= value());
             create view own as select 1 from pg_locks;
             """;
@@ -55,6 +56,7 @@ class DiagnosisWithoutMajorityTest {
                     "select * from ha.health, all_values()",
                     "select total(status) from ha.health",
                     "select 1 <+> status from ha.health",
+                    "select <@> 1::oid from ha.health",
                     "select members::low from ha.health",
                     "select last_value from ha.health, s",
                     "select nextval('s') from ha.health",

@@ -190,6 +190,25 @@ class StrictReadsTest {
                         "! 42501"));
     }
 
+    static List<Case> builtInsThatReadRows() {
+        return List.of(
+                new Case(
+                        "select lo_from_bytea(1, 'a')",
+                        "select lo_put(1, 0, 'abc')",
+                        "insert into plain values (length(lo_get(1))) returning a",
+                        "3"),
+                new Case(
+                        SET,
+                        "insert into plain values (1) returning ts_rewrite('a', $$select"
+                                + " 'a'::tsquery, v::text::tsquery from t$$)",
+                        "'1'"),
+                new Case(
+                        "select nextval('s')",
+                        "select setval('s', 1000)",
+                        "insert into plain values (pg_sequence_last_value('s')) returning a",
+                        "1000"));
+    }
+
     private static MemoryServer server(MemoryReplica replica, TransactionManager transactions) {
         var server = new MemoryServer(transactions);
         replica.setCounting(server.engine()::serveSequenceRequest);
@@ -218,7 +237,7 @@ class StrictReadsTest {
     }
 
     @ParameterizedTest
-    @MethodSource({"cases", "changesByKey", "changesOutsideTheSnapshot"})
+    @MethodSource({"cases", "changesByKey", "changesOutsideTheSnapshot", "builtInsThatReadRows"})
     void throughAFollower(Case test) {
         here.setStandby(true);
         there.setStandby(false);
@@ -230,7 +249,7 @@ class StrictReadsTest {
     }
 
     @ParameterizedTest
-    @MethodSource({"cases", "changesByKey", "changesOutsideTheSnapshot"})
+    @MethodSource({"cases", "changesByKey", "changesOutsideTheSnapshot", "builtInsThatReadRows"})
     void onALeaderThatWasDeposedWithoutItsKnowledge(Case test) {
         assertThat(ask(test.before)).doesNotContain("! ");
         here.lag(true);

@@ -332,7 +332,8 @@ public final class SqlEngine implements Engine {
         var plan = planner.planToRun(planned, arguments, work);
         var execution = execution(arguments, work);
         if (!plan.isReadOnly() && work.transaction().prefetch.isUseful()) {
-            execution.prefetchLocks(() -> EarlyEvaluation.allowsReadAhead(plan));
+            execution.prefetchLocks(
+                    () -> EarlyEvaluation.allowsReadAhead(plan, execution.catalog()));
         }
         try {
             var rows =

@@ -14,6 +14,7 @@ import dev.mainstay.sql.execute.StatementMemory;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.plan.ParameterSensitivity;
 import dev.mainstay.sql.plan.Planner;
+import dev.mainstay.sql.plan.effect.PlanEffects;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.policy.PolicyRewrite;
 import dev.mainstay.sql.query.Query;
@@ -23,6 +24,7 @@ import dev.mainstay.sql.session.statement.ResultColumn;
 import dev.mainstay.sql.session.statement.StatementSource;
 import dev.mainstay.sql.setting.AsOfSetting;
 import dev.mainstay.sql.table.StoredTables;
+import dev.mainstay.sql.txn.ReadProof;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -129,7 +131,7 @@ public final class StatementPlanner {
         var context = new SessionPlanContext(env, tables, inliner, new Object[0]);
         var policies = new PolicyRewrite(env);
         long start = System.nanoTime();
-        boolean isDiagnostic = DiagnosticQuery.matches(query, parameterTypes, catalog);
+        var effects = effectsOfSelect(query, parameterTypes, catalog);
         inliner.expandFrom(query);
         policies.apply(query);
         try {
@@ -140,7 +142,7 @@ public final class StatementPlanner {
             accesses.addAll(inliner.accesses());
             accesses.addAll(policies.accesses());
             schemas.addAll(inliner.schemas());
-            var proof = StrictReadExemptions.needed(analysis.statement(), query, plan, catalog);
+            var proof = proof(analysis.statement(), query, plan, effects);
             return new PlannedStatement(
                     plan,
                     null,
@@ -157,8 +159,8 @@ public final class StatementPlanner {
                     List.copyOf(inliner.routines()),
                     dependencies,
                     proof,
-                    isDiagnostic,
-                    SpeculativeStatements.includes(query, plan, proof),
+                    effects.isDiagnostic(),
+                    SpeculativeStatements.includes(plan, effects, proof),
                     policies.choices(),
                     System.nanoTime(),
                     System.nanoTime() - start,
@@ -174,6 +176,27 @@ public final class StatementPlanner {
                     policies.choices(),
                     dependencies);
         }
+    }
+
+    /// Judges a SELECT before its functions are inlined. Other statements are judged with their
+    /// plans.
+    private static PlanEffects effectsOfSelect(
+            Query query, List<Integer> types, CatalogView catalog) {
+        var effects = new PlanEffects(catalog);
+        if (query.command == Query.Command.SELECT) {
+            effects.addQuery(query);
+            types.forEach(effects::addType);
+        }
+        return effects;
+    }
+
+    /// Completes the effects of a write, and returns the proof that the statement needs.
+    private static ReadProof proof(
+            PreparableStmt statement, Query query, Plan.Statement plan, PlanEffects effects) {
+        if (query.command != Query.Command.SELECT) {
+            effects.addPlan(plan.root()).addQuery(query);
+        }
+        return StrictReadExemptions.needed(statement, query, plan, effects);
     }
 
     private static boolean isSensitive(

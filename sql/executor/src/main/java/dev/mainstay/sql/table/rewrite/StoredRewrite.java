@@ -12,6 +12,8 @@ import dev.mainstay.sql.execute.StatementMemory;
 import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.plan.RowRuleReader;
+import dev.mainstay.sql.plan.effect.Effect.Shortcut;
+import dev.mainstay.sql.plan.effect.PlanEffects;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
@@ -22,7 +24,6 @@ import dev.mainstay.sql.table.layout.IndexEntryBuilder;
 import dev.mainstay.sql.table.layout.IndexKeys;
 import dev.mainstay.sql.table.layout.LargeValues;
 import dev.mainstay.sql.table.layout.TableLayout;
-import dev.mainstay.sql.table.modify.EarlyEvaluation;
 import dev.mainstay.sql.table.write.ConstraintViolations;
 import dev.mainstay.sql.table.write.ExclusionCheck;
 import dev.mainstay.sql.table.write.ForeignKeyChecks;
@@ -468,12 +469,9 @@ public final class StoredRewrite implements TableRewrite {
                     }
                     return row;
                 };
-        BooleanSupplier allowsEarlyDraws =
-                () ->
-                        values.values().stream()
-                                .allMatch(value ->
-                                        EarlyEvaluation.readsOnlySnapshot(
-                                                value, execution.catalog()));
+        var effects = new PlanEffects(execution.catalog());
+        values.values().forEach(effects::addExpression);
+        BooleanSupplier allowsEarlyDraws = () -> effects.allows(Shortcut.EARLY_DRAWS);
         try (var draws = execution.env().engine().sequences().newBatch(allowsEarlyDraws)) {
             forEach(
                     before,
