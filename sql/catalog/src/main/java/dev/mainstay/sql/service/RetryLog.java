@@ -3,8 +3,8 @@ package dev.mainstay.sql.service;
 import java.util.function.Supplier;
 
 /// Collects what a statement changes outside its transaction, so that an automatic retry starts
-/// from the state that the first attempt found. Code that makes such a change calls [#save] before
-/// the change, or [#forbid] if the change cannot be undone.
+/// from the state that the first attempt found. Before such a change, code calls [#save], or
+/// [#forbid] if the change cannot be undone. Either call also ends a `DryRun`.
 public interface RetryLog {
 
     /// Saves a part of the session's state, unless this attempt has saved the part already. The

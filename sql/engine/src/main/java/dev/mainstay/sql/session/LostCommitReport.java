@@ -23,7 +23,7 @@ final class LostCommitReport {
             return;
         }
         // A retry would take the report back.
-        context.attempt.forbid();
+        context.attempt.end();
         switch (context.settings.get("ha.on_lost_commit")) {
             case "error" -> throw error(SqlState.TRANSACTION_ROLLBACK, lost);
             case "terminate" -> {

@@ -283,7 +283,7 @@ final class PortalRunner {
     /// Forgets the Execute messages since the last Sync.
     void forgetAttempt() {
         context.postponed.abandon();
-        context.attempt.forbid();
+        context.attempt.end();
         retryAtSync = null;
         executions = 0;
         justBound = null;
@@ -377,7 +377,7 @@ final class PortalRunner {
         for (int attempt = 1; ; attempt++) {
             try {
                 step.run();
-                context.attempt.forbid();
+                context.attempt.end();
                 return;
             } catch (SqlException e) {
                 if (retry == null

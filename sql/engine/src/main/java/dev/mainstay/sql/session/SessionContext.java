@@ -86,7 +86,7 @@ public final class SessionContext {
     public final StatementTracking tracking = new StatementTracking(this);
     final CommitWait commitWait = new CommitWait(this);
     final LostCommitReport lostCommits = new LostCommitReport(this);
-    public final StatementAttempt attempt = new StatementAttempt();
+    public final StatementAttempt attempt = new StatementAttempt(this);
     public final PostponedProof postponed = new PostponedProof(this);
     public final SessionAsOf asOf = new SessionAsOf(this);
     public final SessionLog log = new SessionLog(this);

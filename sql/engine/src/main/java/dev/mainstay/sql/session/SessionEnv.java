@@ -269,7 +269,6 @@ public final class SessionEnv implements Env {
     @Override
     public double random() {
         if (random instanceof SeededRandom) {
-            beforeEffect();
             context.attempt.save(this, this::saveRandom);
             return random.nextDouble();
         }

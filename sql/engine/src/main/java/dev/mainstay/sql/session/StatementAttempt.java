@@ -5,16 +5,21 @@ import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import java.util.function.Supplier;
 
-/// The session's [RetryLog]. It records only between [#begin] and [#forbid].
+/// The session's [RetryLog]. It records only between [#begin] and [#end].
 public final class StatementAttempt implements RetryLog {
 
+    private final SessionContext context;
     private SequencedMap<Object, Runnable> saved = new LinkedHashMap<>();
     private boolean canRetry;
     private long number;
 
+    StatementAttempt(SessionContext context) {
+        this.context = context;
+    }
+
     /// Begins an attempt of a statement that is a whole transaction.
     public void begin() {
-        forbid();
+        end();
         canRetry = true;
         number++;
     }
@@ -30,6 +35,11 @@ public final class StatementAttempt implements RetryLog {
 
     @Override
     public void save(Object part, Supplier<Runnable> state) {
+        // A real run keeps its prediction, which goes on after `nextval`.
+        var begun = context.block.begun();
+        if (begun != null && begun.dryRun.isRunning()) {
+            begun.dryRun.beforeEffect();
+        }
         if (canRetry && !saved.containsKey(part)) {
             saved.put(part, state.get());
         }
@@ -37,6 +47,12 @@ public final class StatementAttempt implements RetryLog {
 
     @Override
     public void forbid() {
+        context.env.beforeEffect();
+        end();
+    }
+
+    /// Ends the attempt, so that no retry follows.
+    void end() {
         canRetry = false;
         if (!saved.isEmpty()) {
             saved = new LinkedHashMap<>();

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// does not depend on the prediction. Belongs to the session's thread.
 ///
 /// **Code that changes what a savepoint does not restore, or that may wait, must call
-/// [#beforeEffect]**, or test [#isRunning]. Volatile built-in functions and utility statements need
-/// not, because their callers do.
+/// [#beforeEffect]**, or test [#isRunning]. The session's `RetryLog` makes that call, and so do the
+/// callers of volatile built-in functions and of utility statements.
 public final class DryRun {
     /// The most steps of PL/pgSQL, and bytes of writes, that are worth running twice.
     private static final int STEPS_MAX = 200;
