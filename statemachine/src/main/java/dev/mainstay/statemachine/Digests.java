@@ -8,13 +8,15 @@ import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.mvcc.SnapshotView;
 import dev.mainstay.statemachine.mvcc.StateMetadata;
-import dev.mainstay.statemachine.mvcc.StateReader;
+import dev.mainstay.statemachine.mvcc.VersionRecords;
+import dev.mainstay.statemachine.storage.ColumnFamily;
 
 /// Builds a [Digest], either from the running sums that every batch stores or by scanning the
 /// state.
 final class Digests {
 
-    private static final KeyRange ALL = new KeyRange(Key.copyOf(), null);
+    private static final int PIECE_ROWS = 256;
+    private static final byte[] END = {(byte) 0xFF};
     private static final KeyRange ALL_KV = new KeyRange(Key.copyOf(Keyspace.KV), Keyspace.kvEnd());
 
     /// The HashKV that etcd returns for an empty store. Some clients take 0 for a missing hash.
@@ -29,22 +31,31 @@ final class Digests {
 
     /// Recomputes the digest by a scan. The sum over verdicts is copied, because most verdicts are
     /// no longer stored.
-    static Digest recompute(SnapshotView view) {
+    ///
+    /// @param isCached whether to scan as queries do, through the caches and the table files
+    static Digest recompute(SnapshotView view, boolean isCached) {
         // [KV keys, all else]
         var sums = new long[2];
         sums[1] = IntentRows.sum(view.storedRows());
-        new StateReader(view.storedRows())
-                .scan(
-                        ALL,
-                        false,
-                        (key, version) -> {
-                            // Ingested rows may be visible a moment before the batch of their
-                            // revision.
-                            if (version.modRevision() <= view.position().revision()) {
-                                sums[Keyspace.isKv(key) ? 0 : 1] += Hash64.of(key, version);
-                            }
-                            return true;
-                        });
+        byte[] from = {};
+        // A scan uses the caches only if it has an end, and only for its first rows. So the scan
+        // begins again and again, in growing pieces.
+        for (long piece = PIECE_ROWS; from != null; piece += PIECE_ROWS) {
+            try (var rows =
+                    view.storedRows()
+                            .scan(ColumnFamily.CURRENT, from, isCached ? END : null, false)) {
+                from = null;
+                for (long count = 1; from == null && rows.next(); count++) {
+                    var key = Key.wrap(rows.key());
+                    var version = VersionRecords.version(key.bytes(), rows.value());
+                    // Ingested rows may be visible a moment before the batch of their revision.
+                    if (version.modRevision() <= view.position().revision()) {
+                        sums[Keyspace.isKv(key) ? 0 : 1] += Hash64.of(key, version);
+                    }
+                    from = isCached && count == piece ? key.successor().bytes() : null;
+                }
+            }
+        }
         for (var lease : view.leases()) {
             sums[1] += Hash64.ofLease(lease.id(), lease.ttlSeconds());
         }

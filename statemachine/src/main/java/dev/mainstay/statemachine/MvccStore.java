@@ -246,9 +246,9 @@ public final class MvccStore implements Store {
     }
 
     @Override
-    public Digest recomputeDigest() {
+    public Digest recomputeDigest(boolean isCached) {
         try (var view = state.openView()) {
-            return Digests.recompute(view);
+            return Digests.recompute(view, isCached);
         }
     }
 

@@ -34,7 +34,7 @@ final class NewestState {
     private volatile StateMetadata metadata;
 
     /// Written by the apply thread, and paired with data like [#metadata].
-    private volatile DefinitionCache definitions = new DefinitionCache();
+    private volatile DefinitionCache definitions;
 
     /// A seqlock: odd while a batch is being written. A reader that sees the same even number
     /// before and after its read has read one state, which [#metadata] describes. Only the apply
@@ -58,6 +58,7 @@ final class NewestState {
 
     NewestState(ByteStore bytes) {
         this.bytes = bytes;
+        definitions = new DefinitionCache(bytes);
         newest = new StateReader(bytes);
         metadata = newest.metadata();
         hasUnfolded = !metadata.large().committed().isEmpty();
@@ -79,7 +80,7 @@ final class NewestState {
         metadata = after;
         hasUnfolded = leavesUnfolded;
         if (changesDefinitions) {
-            definitions = new DefinitionCache();
+            definitions = new DefinitionCache(bytes);
         }
         // After an exception the sequence stays odd. The batch may or may not be written, so
         // readers take the metadata from their snapshot.
@@ -186,7 +187,7 @@ final class NewestState {
         boolean isNewest = (before & 1) == 0 && writeSequence == before;
         if (!isNewest) {
             now = new StateReader(snapshot).metadata();
-            cache = new DefinitionCache();
+            cache = new DefinitionCache(bytes);
         }
         var state = new SharedSnapshot(snapshot, now, cache);
         var view = Objects.requireNonNull(state.view(), "it was just opened");

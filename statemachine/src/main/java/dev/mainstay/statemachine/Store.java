@@ -116,7 +116,12 @@ public interface Store extends AutoCloseable {
     Digest digest();
 
     /// Recomputes the digest by scanning the whole state, instead of using the running sums. Slow.
-    Digest recomputeDigest();
+    default Digest recomputeDigest() {
+        return recomputeDigest(false);
+    }
+
+    /// @param isCached whether to scan as queries do, through the caches and the table files
+    Digest recomputeDigest(boolean isCached);
 
     /// Returns etcd's HashKV as of `revision`, which must lie between the view's KV floor and its
     /// position. Any revision but the newest needs a slow scan.

@@ -3,6 +3,7 @@ package dev.mainstay.jepsen.torture;
 import dev.mainstay.client.MainstayException;
 import dev.mainstay.jepsen.cluster.ArchiveFolder;
 import dev.mainstay.jepsen.cluster.ExternalCommand;
+import dev.mainstay.jepsen.cluster.arena.ArenaBuilder;
 import dev.mainstay.jepsen.cluster.arena.Capabilities;
 import dev.mainstay.jepsen.cluster.arena.LocalArena;
 import dev.mainstay.jepsen.disk.EmulatedDevices;
@@ -106,6 +107,10 @@ final class Torture {
         var settings = new HashMap<>(options.settings());
         var readLeases = settings.remove(ReadLeaseChanges.SETTING);
         settings.forEach(plan::setting);
+        if (options.nodes() > 1 && canBypassCaches()) {
+            // A stale cache could mislead all members alike, and their digests would still agree.
+            plan.uncachedNode(options.nodes() - 1);
+        }
         if (options.workloads().contains(Workloads.ARCHIVE)) {
             plan.archive(ArchiveFolder.create(options.folder().resolve("archive")));
         }
@@ -138,6 +143,13 @@ final class Torture {
                     }
                     return run(arena, task);
                 });
+    }
+
+    /// An older build would refuse the setting.
+    private static boolean canBypassCaches() throws IOException {
+        return ExternalCommand.run(List.of(program(), "settings"), BUILD)
+                .out()
+                .contains(ArenaBuilder.BYPASS_CACHES);
     }
 
     interface Job {

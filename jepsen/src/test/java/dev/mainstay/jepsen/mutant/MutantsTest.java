@@ -30,6 +30,7 @@ class MutantsTest {
                         "read-view-before-read-index",
                         "checkpoint-names-wrong-index",
                         "non-deterministic-apply",
+                        "stale-version-cache",
                         "leader-ignores-old-lease",
                         "commit-ignores-lease-holder");
     }

@@ -19,7 +19,6 @@ import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Members.MemberReport;
 import dev.mainstay.server.gateway.Members.MemberView;
 import dev.mainstay.server.group.AppliedIndex;
-import dev.mainstay.statemachine.Digest;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -277,20 +276,18 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
 
     private void digestNow(DigestRequest request, StreamObserver<DigestResponse> observer) {
         var store = gateway.store();
-        Digest digest;
-        if (request.getRecompute()) {
-            digest = store.recomputeDigest();
+        var digest = store.digest();
+        for (boolean isCached :
+                request.getRecompute() ? List.of(false, true) : List.<Boolean>of()) {
+            digest = store.recomputeDigest(isCached);
             var kept = store.digest();
             if (kept.index() == digest.index() && kept.state() != digest.state()) {
-                fail(
-                        observer,
-                        Status.DATA_LOSS.withDescription(
-                                "the stored state does not match its digest at log index "
-                                        + digest.index()));
+                var problem =
+                        "the %s state does not match its digest at log index %d"
+                                .formatted(isCached ? "cached" : "stored", digest.index());
+                fail(observer, Status.DATA_LOSS.withDescription(problem));
                 return;
             }
-        } else {
-            digest = store.digest();
         }
         var answer =
                 DigestResponse.newBuilder()

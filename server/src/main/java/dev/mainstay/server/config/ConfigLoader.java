@@ -235,7 +235,8 @@ public final class ConfigLoader {
                 Math.max(memory.blockCacheBytes(), isSized ? 0 : machine.leastBlockCache()),
                 memory.writeBufferBytes(),
                 number("disk.write_rate"),
-                small("disk.background_jobs"));
+                small("disk.background_jobs"),
+                text("memory.bypass_caches").equals("true"));
     }
 
     private MemoryPlan memory(long defaultTotal, @Nullable Long heap) throws BadConfig {

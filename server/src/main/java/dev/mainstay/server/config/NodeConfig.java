@@ -153,7 +153,11 @@ public record NodeConfig(
     /// @param writeRateBytes bytes per second that flushes and compactions write
     /// @param backgroundJobs concurrent flushes and compactions
     public record Storage(
-            long blockCacheBytes, long writeBufferBytes, long writeRateBytes, int backgroundJobs) {}
+            long blockCacheBytes,
+            long writeBufferBytes,
+            long writeRateBytes,
+            int backgroundJobs,
+            boolean bypassesCaches) {}
 
     /// @param certificate null without TLS, like `key`
     /// @param clientCa null if clients need no certificate

@@ -267,7 +267,14 @@ public final class NodeSettings {
                         "memory.write_buffer",
                         new SettingType.Bytes(MIB, 64 * GIB),
                         "a 32nd of memory.total, at most 256 MiB",
-                        "Memory for writes that are not flushed yet."));
+                        "Memory for writes that are not flushed yet."),
+                of(
+                        "memory.bypass_caches",
+                        SettingType.flag(),
+                        "false",
+                        "Reads every row through RocksDB, without Mainstay's own caches of rows"
+                                + " and its reader of RocksDB's files. The node is slower. Use it"
+                                + " to find out whether a cache causes a wrong answer."));
     }
 
     private static List<NodeSetting> limits() {

@@ -52,7 +52,9 @@ public final class StoreFiles implements GroupStateMachine.StoreOpener {
                 storage.writeBufferBytes(),
                 storage.writeRateBytes(),
                 FileHandles.OF_PROCESS.storeFilesMax(),
-                storage.backgroundJobs());
+                storage.backgroundJobs(),
+                false,
+                storage.bypassesCaches());
     }
 
     @Override

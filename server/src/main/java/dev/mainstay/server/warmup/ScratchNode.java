@@ -53,7 +53,7 @@ final class ScratchNode implements AutoCloseable {
     private static final long MIB = 1 << 20;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final RocksSettings STORE =
-            new RocksSettings(16 * MIB, 8 * MIB, 64 * MIB, 64, 1, true);
+            new RocksSettings(16 * MIB, 8 * MIB, 64 * MIB, 64, 1, true, false);
 
     /// Little history is kept, because the store is in memory.
     private static final GroupGateway.Settings GATEWAY =

@@ -52,6 +52,7 @@ class NodeSettingsTest {
                         Map.entry("node.directory", "/else"),
                         Map.entry("extensions.path", "one:/two"),
                         Map.entry("startup.warm_up", "false"),
+                        Map.entry("memory.bypass_caches", "true"),
                         Map.entry("node.group", "00000000000000ff"),
                         Map.entry("listen.host", "localhost"),
                         Map.entry("advertise.host", "db1"),

@@ -24,7 +24,7 @@ final class AscendingReads implements ByteReader {
 
     /// Runs a command that reads in ascending order. The store must not change meanwhile.
     <T> T during(Supplier<T> command) {
-        isActive = true;
+        isActive = !stored.bypassesCaches();
         try (lookup) {
             return command.get();
         } finally {

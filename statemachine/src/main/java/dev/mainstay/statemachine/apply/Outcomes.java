@@ -56,7 +56,8 @@ public final class Outcomes {
     /// forgotten.
     @Nullable Verdict find(TxnId id, long floor) {
         var verdict = fresh.get(id);
-        if (verdict == null && (!id.isNodeGenerated() || mayBeStored(id, floor))) {
+        if (verdict == null
+                && (!id.isNodeGenerated() || rows.bypassesCaches() || mayBeStored(id, floor))) {
             verdict = read(id, floor);
         }
         return verdict == null ? null : VerdictCodec.decode(verdict);

@@ -53,7 +53,7 @@ final class RecentChanges {
     /// Returns the lowest key that changed after `revision` in the first range that has such a key,
     /// or null.
     @Nullable Hit firstChanged(List<KeyRange> ranges, long revision) {
-        if (completeAfter == NOT_LOADED) {
+        if (completeAfter == NOT_LOADED && !rows.bypassesCaches()) {
             load(revision);
         }
         if (revision < completeAfter) {

@@ -80,7 +80,7 @@ public final class Transition {
     public Transition(ByteReader rows) {
         this.rows = new AscendingReads(rows);
         stored = new StateReader(new IntentOverlay(this.rows, () -> committed));
-        versions = new VersionCache(stored);
+        versions = new VersionCache(stored, rows.bypassesCaches());
         recent = new RecentChanges(rows, RecentChanges.BYTES_MAX);
         outcomes = new Outcomes(rows);
         staged = new StagedParts(rows);

@@ -27,6 +27,7 @@ final class VersionCache {
     private record Written(Key key, @Nullable Version version) {}
 
     private final StateReader stored;
+    private final boolean isBypassed;
     private final List<Written> written = new ArrayList<>();
 
     /// The newer of two generations, which wins if a key is in both. An LRU list would cost more
@@ -38,8 +39,9 @@ final class VersionCache {
     /// The size of [#newer].
     private long bytes;
 
-    VersionCache(StateReader stored) {
+    VersionCache(StateReader stored, boolean isBypassed) {
         this.stored = stored;
+        this.isBypassed = isBypassed;
     }
 
     /// Returns the stored version, ignoring the writes of the current entry.
@@ -81,7 +83,7 @@ final class VersionCache {
     }
 
     private void cache(Key key, Version version) {
-        if (version.value().length > VALUE_BYTES_MAX) {
+        if (isBypassed || version.value().length > VALUE_BYTES_MAX) {
             evict(key);
             return;
         }

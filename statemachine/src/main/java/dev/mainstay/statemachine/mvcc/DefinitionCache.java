@@ -18,6 +18,11 @@ public final class DefinitionCache {
     private static final byte[] ABSENT = {};
 
     private final Map<Key, byte[]> known = new ConcurrentHashMap<>();
+    private final int keptMax;
+
+    public DefinitionCache(ByteReader store) {
+        keptMax = store.bypassesCaches() ? 0 : KEPT_MAX;
+    }
 
     /// Returns the stored record, or null if there is none.
     ///
@@ -41,7 +46,7 @@ public final class DefinitionCache {
 
     /// Caches a record that was read from one of the states that this cache serves.
     public void put(Key key, byte @Nullable [] read) {
-        if ((read == null || read.length <= BYTES_MAX) && known.size() < KEPT_MAX) {
+        if ((read == null || read.length <= BYTES_MAX) && known.size() < keptMax) {
             known.put(key, read == null ? ABSENT : read);
         }
     }

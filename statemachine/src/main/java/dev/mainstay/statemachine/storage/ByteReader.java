@@ -10,6 +10,12 @@ public interface ByteReader {
     /// The value under `key`, or null. The caller may keep the array.
     byte @Nullable [] get(ColumnFamily family, byte[] key);
 
+    /// Returns whether every read goes through RocksDB's Java API. A caller must then use no cache
+    /// of rows either, so that this member checks the caches of the others.
+    default boolean bypassesCaches() {
+        return false;
+    }
+
     /// Like [#get], but returns null instead of waiting for the disk.
     default @Nullable Peeked peek(ColumnFamily family, byte[] key) {
         return new Peeked(get(family, key));

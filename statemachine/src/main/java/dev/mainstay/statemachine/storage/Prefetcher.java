@@ -101,6 +101,11 @@ public final class Prefetcher implements ByteReader, AutoCloseable {
     }
 
     @Override
+    public boolean bypassesCaches() {
+        return stored.bypassesCaches();
+    }
+
+    @Override
     public byte @Nullable [] get(ColumnFamily family, byte[] key) {
         if (isWaitingForDisk()) {
             var row = new Row(family, key);

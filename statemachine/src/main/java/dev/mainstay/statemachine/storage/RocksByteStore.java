@@ -109,6 +109,11 @@ public final class RocksByteStore implements ByteStore {
     }
 
     @Override
+    public boolean bypassesCaches() {
+        return database.bypassesCaches();
+    }
+
+    @Override
     public byte @Nullable [] get(ColumnFamily family, byte[] key) {
         return newest.get(family, key);
     }

@@ -169,6 +169,10 @@ final class RocksCursor implements ByteCursor {
         return false;
     }
 
+    boolean usesCApi() {
+        return bytes != null;
+    }
+
     /// Returns whether [#next] returned false because of too many tombstones.
     boolean hasGivenUp() {
         return hasGivenUp;
@@ -218,7 +222,7 @@ final class RocksCursor implements ByteCursor {
     }
 
     private void step() {
-        if (bytes == null && ++steps == LONG_SCAN_STEPS) {
+        if (bytes == null && ++steps == LONG_SCAN_STEPS && !reader.bypassesCaches()) {
             bytes = new IteratorBytes(iterator);
             // Nobody reads RocksDB's counters of this thread, which cost a tenth of a step.
             reader.database().rocks.setPerfLevel(PerfLevel.DISABLE);

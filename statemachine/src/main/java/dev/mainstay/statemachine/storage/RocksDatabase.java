@@ -188,7 +188,11 @@ final class RocksDatabase {
     }
 
     boolean isInMemory() {
-        return options.isInMemory;
+        return options.settings.isInMemory();
+    }
+
+    boolean bypassesCaches() {
+        return options.settings.bypassesCaches();
     }
 
     Options fileOptions() {

@@ -9,6 +9,7 @@ import java.util.Properties;
 import java.util.concurrent.ThreadLocalRandom;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
+import org.rocksdb.ChecksumType;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompactionStyle;
@@ -46,7 +47,11 @@ final class RocksOptions implements AutoCloseable {
     /// So many level-0 files that RocksDB never stops the apply thread for them.
     static final int FILES_BEFORE_STOP = 1_000;
 
-    final boolean isInMemory;
+    /// The last release must open this build's checkpoints, and `SstFile` must read its tables. So
+    /// the format does not follow RocksDB's default.
+    private static final int TABLE_FORMAT_VERSION = 7;
+
+    final RocksSettings settings;
     final LRUCache cache;
     final SstFileManager files;
     final DBOptions database;
@@ -57,8 +62,8 @@ final class RocksOptions implements AutoCloseable {
 
     RocksOptions(RocksSettings settings) {
         RocksLibrary.load();
-        isInMemory = settings.isInMemory();
-        var env = isInMemory ? own(new RocksMemEnv(Env.getDefault())) : Env.getDefault();
+        this.settings = settings;
+        var env = settings.isInMemory() ? own(new RocksMemEnv(Env.getDefault())) : Env.getDefault();
         cache = own(new LRUCache(settings.cacheBytes(), 4, false, 0.5));
         database = own(new DBOptions()).setEnv(env);
         files = own(files(env));
@@ -213,6 +218,8 @@ final class RocksOptions implements AutoCloseable {
 
     private BlockBasedTableConfig tables(BloomFilter filter) {
         return new BlockBasedTableConfig()
+                .setFormatVersion(TABLE_FORMAT_VERSION)
+                .setChecksumType(ChecksumType.kXXH3)
                 .setBlockCache(cache)
                 .setBlockSize(16 * KB)
                 .setFilterPolicy(filter)

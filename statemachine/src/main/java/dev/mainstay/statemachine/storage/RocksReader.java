@@ -32,6 +32,11 @@ record RocksReader(
     private static final long AHEAD_BYTES_MAX = 64 << 20;
 
     @Override
+    public boolean bypassesCaches() {
+        return database.bypassesCaches();
+    }
+
+    @Override
     public byte @Nullable [] get(ColumnFamily family, byte[] key) {
         return get(family, key, snapshot == null ? database.pointCache.batches() : 0);
     }
@@ -40,7 +45,7 @@ record RocksReader(
     byte @Nullable [] get(ColumnFamily family, byte[] key, long batches) {
         lifetime.enter();
         try {
-            if (family != ColumnFamily.CURRENT) {
+            if (!isCached(family)) {
                 return read(family, key);
             }
             if (database.lastKeys.isAbsent(key, batches)) {
@@ -62,6 +67,10 @@ record RocksReader(
         } finally {
             lifetime.leave();
         }
+    }
+
+    private boolean isCached(ColumnFamily family) {
+        return family == ColumnFamily.CURRENT && !bypassesCaches();
     }
 
     private Peeked readUncached(byte[] key, long batches) {
@@ -101,7 +110,7 @@ record RocksReader(
         lifetime.enter();
         try {
             var cache = database.pointCache;
-            if (family != ColumnFamily.CURRENT || snapshot != null) {
+            if (!isCached(family) || snapshot != null) {
                 return readFromMemory(family, key);
             }
             long batches = cache.batches();
@@ -163,7 +172,7 @@ record RocksReader(
     public int load(ColumnFamily family, byte[] key) {
         lifetime.enter();
         try {
-            var page = family == ColumnFamily.CURRENT ? pageOf(key) : null;
+            var page = isCached(family) ? pageOf(key) : null;
             return page != null && page.rows() != null
                     ? 0
                     : Math.max(
@@ -200,7 +209,7 @@ record RocksReader(
             boolean descending,
             long batches) {
         lifetime.enter();
-        if (snapshot == null || family != ColumnFamily.CURRENT || to == null) {
+        if (snapshot == null || !isCached(family) || to == null) {
             return new RocksCursor(this, family, from, to, descending, false);
         }
         long sequence = snapshot.getSequenceNumber();

@@ -11,13 +11,15 @@ package dev.mainstay.statemachine.storage;
 /// @param backgroundJobsMax concurrent flushes and compactions; two more run while compaction lags
 /// @param isInMemory whether the files are kept in memory, so that the directory is only a name.
 ///   Such a store begins empty and takes no checkpoint
+/// @param bypassesCaches see [ByteReader#bypassesCaches]
 public record RocksSettings(
         long cacheBytes,
         long writeBufferBytes,
         long writeRateMax,
         int openFilesMax,
         int backgroundJobsMax,
-        boolean isInMemory) {
+        boolean isInMemory,
+        boolean bypassesCaches) {
 
     private static final long MB = 1 << 20;
 
@@ -32,7 +34,14 @@ public record RocksSettings(
             long writeRateMax,
             int openFilesMax,
             int backgroundJobsMax) {
-        this(cacheBytes, writeBufferBytes, writeRateMax, openFilesMax, backgroundJobsMax, false);
+        this(
+                cacheBytes,
+                writeBufferBytes,
+                writeRateMax,
+                openFilesMax,
+                backgroundJobsMax,
+                false,
+                false);
     }
 
     public RocksSettings {

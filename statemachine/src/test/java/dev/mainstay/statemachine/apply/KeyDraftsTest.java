@@ -37,7 +37,7 @@ class KeyDraftsTest {
         }
         store.write(batch);
         var stored = new StateReader(store);
-        var drafts = new KeyDrafts(stored, new VersionCache(stored), 1);
+        var drafts = new KeyDrafts(stored, new VersionCache(stored, false), 1);
         drafts.write(key(0), 2, version(2, 1));
 
         for (int i = 0; i < 50; i++) {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class VersionCacheTest {
 
     private final MemoryByteStore store = new MemoryByteStore();
-    private final VersionCache versions = new VersionCache(new StateReader(store));
+    private final VersionCache versions = new VersionCache(new StateReader(store), false);
 
     private static Key key(int number) {
         return Key.wrap(("k" + number).getBytes(UTF_8));

@@ -28,6 +28,7 @@ import org.rocksdb.IngestExternalFileOptions;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileWriter;
+import org.rocksdb.TableProperties;
 
 /// A long scan reads the table files itself, and gets the same rows as RocksDB's iterator.
 final class FileScanTest {
@@ -195,6 +196,17 @@ final class FileScanTest {
         }
 
         assertThat(compare(0, ROWS)).isGreaterThan(ROWS - 600);
+    }
+
+    @Test
+    void flushedAndIngestedFiles_haveTheFormatOfTheLastRelease() throws RocksDBException {
+        put(0, ROWS, "flushed");
+        store.flush();
+        ingest(ROWS, 2 * ROWS, "ingested");
+
+        assertThat(store.database().rocks.getPropertiesOfAllTables().values())
+                .extracting(TableProperties::getFormatVersion)
+                .containsExactly(7L, 7L);
     }
 
     @Test

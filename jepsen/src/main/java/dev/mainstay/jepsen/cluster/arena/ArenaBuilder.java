@@ -46,6 +46,9 @@ public final class ArenaBuilder {
     private Function<? super LocalArena, Optional<Clocks>> clocks = _ -> Optional.empty();
     private Inspection lastLook = _ -> {};
     private final Map<String, String> settings = new TreeMap<>(RESTLESS);
+    private int uncachedNode = -1;
+
+    public static final String BYPASS_CACHES = "memory.bypass_caches";
 
     /// Settings that make rare events frequent: checkpoints and purges every few hundred entries,
     /// and elections after a fraction of a second.
@@ -145,6 +148,12 @@ public final class ArenaBuilder {
         return this;
     }
 
+    /// Makes one node bypass its caches of rows, unless a [#setting] decides that for all nodes.
+    public ArenaBuilder uncachedNode(int node) {
+        uncachedNode = node;
+        return this;
+    }
+
     /// Adds environment variables, such as `LD_PRELOAD`, to a node's process.
     public ArenaBuilder nodeEnvironment(IntFunction<Map<String, String>> ofNode) {
         environment = ofNode;
@@ -226,8 +235,12 @@ public final class ArenaBuilder {
         return Optional.ofNullable(home);
     }
 
-    Map<String, String> settings() {
-        return settings;
+    Map<String, String> settings(int node) {
+        var all = new TreeMap<>(settings);
+        if (node == uncachedNode) {
+            all.putIfAbsent(BYPASS_CACHES, "true");
+        }
+        return all;
     }
 
     NodeLaunch launch() {

@@ -103,7 +103,7 @@ final class NodeHome {
     }
 
     private Map<String, String> settings() {
-        var all = new HashMap<>(plan.settings());
+        var all = plan.settings(number);
         all.put("node.name", name());
         all.put("node.directory", directory().toAbsolutePath().toString());
         all.put("listen.host", wiring.listenHost());

@@ -113,7 +113,7 @@ final class FixedStore implements Store {
     }
 
     @Override
-    public Digest recomputeDigest() {
+    public Digest recomputeDigest(boolean isCached) {
         throw notAsked();
     }
 
