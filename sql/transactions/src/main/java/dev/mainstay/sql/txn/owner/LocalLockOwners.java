@@ -34,7 +34,7 @@ public final class LocalLockOwners {
 
     private final ReplicatedStore store;
     private final LeaderLocks locks;
-    private final Set<OwnedLocks> all = ConcurrentHashMap.newKeySet();
+    private final Set<LockKeeper> all = ConcurrentHashMap.newKeySet();
 
     /// The newest term whose leader has asked for this node's locks. That leader relies on the
     /// answer, so later grants of earlier leaders do not count.
@@ -76,11 +76,11 @@ public final class LocalLockOwners {
         return store.status(id) == TransactionStatus.COMMITTED;
     }
 
-    void add(OwnedLocks owner) {
+    void add(LockKeeper owner) {
         all.add(owner);
     }
 
-    void remove(OwnedLocks owner) {
+    void remove(LockKeeper owner) {
         all.remove(owner);
     }
 
@@ -88,7 +88,7 @@ public final class LocalLockOwners {
     /// never blocks.
     public void followLeader() {
         locks.followTerm();
-        all.forEach(OwnedLocks::followLeader);
+        all.forEach(LockKeeper::followLeader);
         store.lockPeers().reportLeases(this::hasLeftTermsBefore);
     }
 
@@ -116,7 +116,7 @@ public final class LocalLockOwners {
     /// Returns when every owner has reclaimed its locks from the current leader, or has failed to.
     /// Spilled locks need only be reserved.
     public void reclaimAll() {
-        var threads = new HashMap<OwnedLocks, Thread>();
+        var threads = new HashMap<LockKeeper, Thread>();
         all.forEach(owner ->
                 threads.put(owner, Thread.ofVirtual().name("sql-locks").start(owner::recover)));
         try {

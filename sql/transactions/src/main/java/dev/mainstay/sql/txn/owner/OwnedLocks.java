@@ -1,6 +1,5 @@
 package dev.mainstay.sql.txn.owner;
 
-import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.txn.lock.LockBatch;
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.sql.txn.lock.LockOwner.LostException;
@@ -15,32 +14,20 @@ import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The locks of one transaction, or the advisory locks of one session, on whichever node leads.
-///
-/// When the leader changes, the locks are reclaimed from the next leader. If that fails they are
-/// forfeited, and [#checkKept] throws from then on. See [LeaderLocks] for the leader's side.
-///
-/// The session's thread takes and releases locks. Other threads cancel waits, list the locks and
-/// reclaim them. `held` and `owner` change only under `mutex`, which is never held during a wait
-/// for a lock.
+/// The locks of one transaction, or the advisory locks of one session, on whichever node leads. The
+/// session's thread takes and releases locks, and other threads cancel waits. [LockKeeper] takes
+/// the locks to a new leader. See [LeaderLocks] for the leader's side.
 public final class OwnedLocks {
 
-    private final LocalLockOwners owners;
-    private final int session;
-    private final boolean isOnNode;
     private final LongSupplier deadlockMillis;
-    private final ReentrantLock mutex = new ReentrantLock();
-    private final AtomicBoolean isRecovering = new AtomicBoolean();
 
+    final LockKeeper keeper;
     private final HeldLocks held;
     private final PrefetchedLocks prefetched;
 
@@ -52,36 +39,14 @@ public final class OwnedLocks {
     private long timeoutNanos;
     private boolean usesCache;
 
-    /// The commit with which a remote leader releases the locks. Volatile: written by the session's
-    /// thread.
-    private volatile @Nullable TxnId releasingCommit;
-
-    /// The id of the load if the transaction stores rows ahead of its commit, else 0.
-    private long announced;
-
-    /// Volatile, like the next three: written under `mutex` or by a canceller, read by any thread.
-    private volatile @Nullable LockOwner owner;
-
-    private volatile LockLoss loss = LockLoss.NONE;
-    private volatile boolean isCancelled;
-
-    /// Whether an advisory lock was granted since the last release. Volatile: the session's thread
-    /// writes it before [#record] checks the grant's term.
-    private volatile boolean hasAdvisory;
-
-    /// The owner through which spilled locks are being reclaimed, once it has reserved them.
-    private volatile @Nullable LockOwner reserver;
-
     /// @param session the session's process id; 0 for the node's own work
     /// @param isOnNode see [LeaderLocks#openOnNode]
     public OwnedLocks(
             LocalLockOwners owners, int session, boolean isOnNode, LongSupplier deadlockMillis) {
         this.deadlockMillis = deadlockMillis;
-        this.owners = owners;
         held = new HeldLocks(owners.temp, owners.heapLimit);
         prefetched = new PrefetchedLocks(held);
-        this.session = session;
-        this.isOnNode = isOnNode;
+        keeper = new LockKeeper(owners, session, isOnNode, held);
     }
 
     /// Sets `lock_timeout` for later waits; 0 for no limit.
@@ -101,21 +66,11 @@ public final class OwnedLocks {
         if (!prefetched.hasPredicted()) {
             prefetched.release();
         }
-        if (isCancelled) {
-            isCancelled = false;
-            var present = owner;
-            if (present != null) {
-                present.resume();
-            }
-        }
+        keeper.resume();
     }
 
     public void cancel() {
-        isCancelled = true;
-        var present = owner;
-        if (present != null) {
-            present.cancel();
-        }
+        keeper.cancel();
     }
 
     int size() {
@@ -149,7 +104,7 @@ public final class OwnedLocks {
             return true;
         }
         return request(present -> {
-            checkKept(!request.isForReading());
+            keeper.checkKept(!request.isForReading());
             present.setDeadlockTimeout(deadlockMillis.getAsLong());
             boolean isTaken =
                     prefetched.claim(present, request)
@@ -157,17 +112,17 @@ public final class OwnedLocks {
                             || askLeader(present, request, wait);
             if (isTaken && request.isAdvisory()) {
                 present.requireLease();
-                hasAdvisory = true;
+                keeper.hasAdvisory = true;
             }
             if (isTaken) {
-                record(present, List.of(request));
+                keeper.record(present, List.of(request));
             }
             return isTaken;
         });
     }
 
     private boolean fetchTable(LockRequest table) {
-        return timed(() -> prefetched.fetchTable(currentOwner(), table, isCacheable(table)));
+        return timed(() -> prefetched.fetchTable(keeper.currentOwner(), table, isCacheable(table)));
     }
 
     private boolean askLeader(LockOwner present, LockRequest request, LockWait wait) {
@@ -182,7 +137,7 @@ public final class OwnedLocks {
     /// once, and gets nothing if the leader is lost.
     public LockBatch.Reply prefetch(LockBatch batch, boolean isPrediction) {
         try {
-            return timed(() -> prefetched.fetch(currentOwner(), batch, isPrediction));
+            return timed(() -> prefetched.fetch(keeper.currentOwner(), batch, isPrediction));
         } catch (LostException _) {
             return LockBatch.Reply.NONE;
         }
@@ -210,12 +165,12 @@ public final class OwnedLocks {
     /// See [LockOwner#takeFollowing].
     public Optional<RowPosition> takeFollowing(RowPosition row, int mode, LockWait wait) {
         return request(present -> {
-            checkKept(true);
+            keeper.checkKept(true);
             present.setDeadlockTimeout(deadlockMillis.getAsLong());
             prefetched.release();
             var locked = present.takeFollowing(row, mode, wait == LockWait.BLOCK, timeoutNanos);
             if (locked != null) {
-                record(present, List.of(new LockRequest(locked.key(), mode)));
+                keeper.record(present, List.of(new LockRequest(locked.key(), mode)));
             }
             return Optional.ofNullable(locked);
         });
@@ -224,18 +179,18 @@ public final class OwnedLocks {
     /// See [LockOwner#takeEarly].
     public Optional<QueuedCommit> takeEarly(LockRequest request) {
         return request(present -> {
-            checkKept(true);
+            keeper.checkKept(true);
             present.setDeadlockTimeout(deadlockMillis.getAsLong());
             prefetched.release();
             var predecessor = present.takeEarly(request, timeoutNanos);
-            record(present, List.of(request));
+            keeper.record(present, List.of(request));
             return Optional.ofNullable(predecessor);
         });
     }
 
     /// See [LockOwner#releaseEarly].
     public void releaseEarly(QueuedCommit commit) {
-        var present = owner;
+        var present = keeper.owner();
         if (present != null) {
             present.releaseEarly(commit);
         }
@@ -247,32 +202,16 @@ public final class OwnedLocks {
             return requests.stream().allMatch(request -> take(request, LockWait.NEVER));
         }
         return request(present -> {
-            checkKept(true);
+            keeper.checkKept(true);
             var taken =
                     prefetched.undoIfFailed(present, requests, () -> present.takeFree(requests));
-            record(present, taken);
+            keeper.record(present, taken);
             return taken.size() == requests.size();
         });
     }
 
-    /// Records granted locks. A grant from a leader that has been lost since does not count,
-    /// because a reclaim may have missed it.
-    void record(LockOwner granter, List<LockRequest> requests) {
-        mutex.lock();
-        try {
-            if (!granter.equals(owner)
-                    || granter.isLost()
-                    || !owners.acceptsGrantsOf(granter.tenure().term())) {
-                throw new LostException();
-            }
-            requests.forEach(held::add);
-        } finally {
-            mutex.unlock();
-        }
-    }
-
     public boolean takePipelined(LockRequest request) {
-        var present = owner;
+        var present = keeper.owner();
         if (present == null || assumed != null || holds(request) || prefetched.isFree(request)) {
             return false;
         }
@@ -306,18 +245,7 @@ public final class OwnedLocks {
             return;
         }
         prefetched.forget(kept);
-        mutex.lock();
-        try {
-            var forgotten = held.reduce(kept);
-            var present = owner;
-            if (present != null && !forgotten.isEmpty()) {
-                present.reduce(forgotten);
-            }
-        } catch (LostException _) {
-            // The reclaim at the next leader names only what is still held.
-        } finally {
-            mutex.unlock();
-        }
+        keeper.reduce(kept);
     }
 
     /// Runs `taking`, then releases the modes that it added to the key.
@@ -331,33 +259,7 @@ public final class OwnedLocks {
 
     /// Whether locks were forfeited, or the lease of advisory locks has ended. Any thread.
     public boolean hasLost() {
-        return loss != LockLoss.NONE || hasExpired();
-    }
-
-    private boolean hasExpired() {
-        var present = advisoryOwner();
-        return present != null && !present.lease().isValid() && held.size() > 0;
-    }
-
-    /// Returns the owner if it was granted an advisory lock. Any thread.
-    @Nullable LockOwner advisoryOwner() {
-        return hasAdvisory ? owner : null;
-    }
-
-    /// Whether the session believes in an advisory lock that the leader of `term` does not know.
-    /// Any thread.
-    boolean reliesOnTermBefore(long term) {
-        var present = advisoryOwner();
-        return !isOnNode
-                && present != null
-                && (present.tenure().term() < term || loss != LockLoss.NONE);
-    }
-
-    /// Throws 40001 if locks were forfeited.
-    ///
-    /// @param isWriting if false, the loss of read locks is ignored
-    void checkKept(boolean isWriting) {
-        (hasExpired() ? LockLoss.OTHERS : loss).check(isWriting);
+        return keeper.hasLost();
     }
 
     /// Prepares a commit: ensures that the transaction and its session hold all their locks at one
@@ -369,14 +271,14 @@ public final class OwnedLocks {
     /// @param commit the commit's id in the log, which differs from `number` if there is an
     ///   idempotency key
     public long lockTerm(OwnedLocks advisory, long number, TxnId commit) {
-        releasingCommit = null;
-        if (owner == null && advisory.owner == null) {
+        keeper.releasingCommit = null;
+        if (keeper.owner() == null && advisory.keeper.owner() == null) {
             return 0;
         }
         return atLeader(present -> {
-            var other = advisory.owner == null ? present : advisory.currentOwner();
-            checkKept(true);
-            advisory.checkKept(true);
+            var other = advisory.keeper.owner() == null ? present : advisory.keeper.currentOwner();
+            keeper.checkKept(true);
+            advisory.keeper.checkKept(true);
             if (commit.high() != 0) {
                 present.commitUnder(commit);
             }
@@ -385,7 +287,7 @@ public final class OwnedLocks {
                 throw new LostException();
             }
             if (present.tenure().lease() != null) {
-                releasingCommit = commit;
+                keeper.releasingCommit = commit;
                 present.releaseWhenCommitted(commit);
             }
             return term;
@@ -394,7 +296,7 @@ public final class OwnedLocks {
 
     /// See [LockOwner#expectCommitUnder]. Does nothing before the first lock.
     public void expectCommitUnder(TxnId id) {
-        var present = owner;
+        var present = keeper.owner();
         if (present != null) {
             present.expectCommitUnder(id);
         }
@@ -402,7 +304,7 @@ public final class OwnedLocks {
 
     /// See [LockOwner#guardedId].
     public long guardedId() {
-        var present = owner;
+        var present = keeper.owner();
         return present == null ? 0 : present.guardedId();
     }
 
@@ -410,18 +312,18 @@ public final class OwnedLocks {
     /// which the log does not check. A new leader waits for no lease before it grants rows and
     /// tables, so those locks need a proof.
     public void checkAtEnd() {
-        checkKept(false);
-        var present = owner;
+        keeper.checkKept(false);
+        var present = keeper.owner();
         if (present != null
                 && (present.isLost()
                         ? !held.hasOnlyReadLocks()
-                        : !hasAdvisory && held.hasRowOrDdlLocks())) {
+                        : !keeper.hasAdvisory && held.hasRowOrDdlLocks())) {
             var _ =
                     atLeader(current -> {
                         current.confirm();
                         return true;
                     });
-            checkKept(false);
+            keeper.checkKept(false);
         }
     }
 
@@ -431,8 +333,8 @@ public final class OwnedLocks {
         var _ =
                 atLeader(present -> {
                     present.guard(number);
-                    record(present, List.of());
-                    announced = number;
+                    keeper.record(present, List.of());
+                    keeper.announced = number;
                     return true;
                 });
     }
@@ -446,135 +348,24 @@ public final class OwnedLocks {
         return timed(() -> atLeader(work));
     }
 
-    /// Repeats `work` until a leader has served it. Fails with 57P03 if no leader does for ten
-    /// seconds.
+    /// See [LockKeeper#atLeader]. Ends a dry run.
     private <T> T atLeader(Function<LockOwner, T> work) {
         if (assumed != null) {
             throw assumed.stop();
         }
-        var retry = new LeaderRetry();
-        while (true) {
-            try {
-                return work.apply(currentOwner());
-            } catch (LostException _) {
-                retry.pause(isCancelled);
-            }
-        }
-    }
-
-    private LockOwner currentOwner() {
-        var present = owner;
-        while (present == null || present.isLost()) {
-            moveFrom(present);
-            present = owner;
-            if (present != null && present.isLost()) {
-                throw new LostException();
-            }
-        }
-        return present;
-    }
-
-    /// Replaces a lost owner by one at the current leader, unless another thread already has.
-    private void moveFrom(@Nullable LockOwner former) {
-        // The former leader may have passed the locks of a committed transaction on.
-        var commit = releasingCommit;
-        boolean isCommitted = commit != null && owners.hasCommitted(commit);
-        var next = owners.open(session, isOnNode);
-        if (former != null) {
-            // This also keeps the wait for an unreachable leader outside the mutex.
-            next.requireLease();
-        }
-        mutex.lock();
-        try {
-            if (Objects.equals(former, owner)) {
-                if (former == null) {
-                    owners.add(this);
-                } else if (!isCommitted) {
-                    reclaim(former, next);
-                }
-                owner = next;
-                if (isCancelled) {
-                    next.cancel();
-                }
-            }
-        } finally {
-            boolean isUsed = next.equals(owner);
-            reserver = null;
-            mutex.unlock();
-            var unused = isUsed ? former : next;
-            if (unused != null) {
-                unused.release();
-            }
-        }
-    }
-
-    private void reclaim(LockOwner former, LockOwner next) {
-        // The load comes first, because the leader waits for spilled locks only until they are
-        // reserved.
-        if (announced != 0) {
-            next.guard(announced);
-        }
-        if (!held.reclaim(former.tenure(), next, () -> reserver = next)) {
-            loss = loss.and(held);
-            held.clear();
-        }
-    }
-
-    /// Whether a reclaim is running that needs no grace period any more. Any thread.
-    boolean hasReserved() {
-        var next = reserver;
-        return next != null && !next.isLost();
-    }
-
-    /// Starts to reclaim the locks in the background if their leader is lost. Any thread.
-    void followLeader() {
-        var present = owner;
-        if (present != null && present.isLost() && isRecovering.compareAndSet(false, true)) {
-            Thread.ofVirtual().name("sql-locks").start(this::recoverInBackground);
-        }
-    }
-
-    private void recoverInBackground() {
-        try {
-            recover();
-        } finally {
-            isRecovering.set(false);
-        }
-    }
-
-    /// Tries once to reclaim the locks if their leader is lost. Any thread.
-    void recover() {
-        var present = owner;
-        try {
-            if (present != null && present.isLost()) {
-                moveFrom(present);
-            }
-        } catch (LostException | SqlException _) {
-            // No leader responds yet; the next attempt follows soon.
-        }
-    }
-
-    /// Adds the held table and advisory locks and the awaited lock to a list. Any thread.
-    void listInto(List<LockStatus> shown) {
-        if (session != 0) {
-            held.listInto(shown, session);
-            var awaited = awaited();
-            if (awaited != null) {
-                shown.add(awaited);
-            }
-        }
+        return keeper.atLeader(work);
     }
 
     /// Returns the awaited lock, or null. Any thread.
     public @Nullable LockStatus awaited() {
-        var present = owner;
+        var present = keeper.owner();
         return present == null ? null : present.awaited();
     }
 
     /// Hands the locks to the caller, who releases them once a commit is decided. They are not
     /// reclaimed after a change of leader, since the commit is void under another leader.
     public @Nullable LockOwner detach() {
-        var present = leave();
+        var present = keeper.leave();
         if (present != null) {
             present.detach();
         }
@@ -583,37 +374,13 @@ public final class OwnedLocks {
 
     /// Undoes [#detach].
     public void takeBack(LockOwner detached) {
-        owner = detached;
-        owners.add(this);
-    }
-
-    private @Nullable LockOwner leave() {
-        if (owner == null) {
-            return null;
-        }
-        mutex.lock();
-        try {
-            var present = owner;
-            owner = null;
-            owners.remove(this);
-            return present;
-        } finally {
-            mutex.unlock();
-        }
+        keeper.takeBack(detached);
     }
 
     /// Releases all locks. The object can then be used again.
     public void release() {
         pipelined.clear();
-        hasAdvisory = false;
-        var present = leave();
-        if (present != null) {
-            present.release();
-        }
-        held.clear();
-        held.forgetMarks();
+        keeper.release();
         prefetched.clear();
-        releasingCommit = null;
-        loss = LockLoss.NONE;
     }
 }

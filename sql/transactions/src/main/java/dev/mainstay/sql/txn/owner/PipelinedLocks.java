@@ -54,7 +54,7 @@ final class PipelinedLocks {
                                 return true;
                             });
             if (isWanted) {
-                locks.record(granter, requests);
+                locks.keeper.record(granter, requests);
                 isGranted = true;
             }
         } catch (LostException _) {

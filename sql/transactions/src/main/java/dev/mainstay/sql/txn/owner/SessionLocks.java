@@ -242,7 +242,7 @@ public final class SessionLocks {
 
     /// Whether a later leader may have taken this node for dead, and granted its advisory locks.
     boolean isInDoubt() {
-        var owner = inCluster.advisoryOwner();
+        var owner = inCluster.keeper.advisoryOwner();
         return owner != null && owner.tenure().lease() == null && !owner.lease().isRecent();
     }
 

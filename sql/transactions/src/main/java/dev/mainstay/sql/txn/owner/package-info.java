@@ -2,9 +2,9 @@
 /// new leader. Start at [OwnedLocks], then read [LeaderLocks].
 ///
 /// - One owner: [HeldLocks], [PrefetchedLocks], [AssumedLocks], [LockLoss], [SessionLocks],
-///   [LeaderRetry].
+///   [LockKeeper], [LeaderRetry].
 /// - All owners of the node: [LocalLockOwners], [LoadedKeys].
-/// - The leader's side: [CachedLocks], [Annulment], [DescriptorRenewals].
+/// - The leader's side: [CachedLocks], [Annulment].
 @NullMarked
 package dev.mainstay.sql.txn.owner;
 
