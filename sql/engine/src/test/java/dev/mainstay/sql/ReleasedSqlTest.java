@@ -200,4 +200,18 @@ class ReleasedSqlTest {
                 .containsExactly("bob");
         assertThat(client.ask(session, "grant staff to ann granted by gone")).startsWith("! 42704");
     }
+
+    @Test
+    void xml_mayStandInABody_andIsRefusedWhenItRuns() {
+        for (var query :
+                List.of(
+                        "xmlelement(name a, xmlattributes((1) as b), ')')",
+                        "xmlexists('/a' passing by ref '<a/>')",
+                        "'<a/>' is not document",
+                        "* from xmltable('/a' passing '<a/>' columns b char(1)) x (c)")) {
+            run("do $$ begin if false then perform " + query + "; end if; end $$");
+            assertThat(client.ask(session, "select " + query)).startsWith("! 0A000 XML");
+        }
+        assertThat(client.ask(session, "select xmlconcat((1); select 1")).startsWith("! 42601");
+    }
 }

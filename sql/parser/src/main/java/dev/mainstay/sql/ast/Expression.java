@@ -246,25 +246,6 @@ public sealed interface Expression {
     record SqlJson(SqlJsonForm form, List<Expression> args, JsonClauses clauses, int location)
             implements Expression {}
 
-    enum XmlExprOp {
-        XMLCONCAT,
-        XMLELEMENT,
-        XMLFOREST,
-        XMLPARSE,
-        XMLPI,
-        XMLROOT,
-        IS_DOCUMENT
-    }
-
-    record XmlExpr(
-            XmlExprOp op,
-            @Nullable String name,
-            List<ResTarget> namedArgs,
-            List<Expression> args,
-            boolean isDocument,
-            int location)
-            implements Expression {}
-
-    record XmlSerialize(boolean isDocument, Expression expr, TypeName typeName, int location)
-            implements Expression {}
+    /// An SQL/XML function or IS DOCUMENT, which the analyzer refuses.
+    record XmlExpr(int location) implements Expression {}
 }

@@ -70,24 +70,7 @@ public sealed interface TableRef {
     record RowsFromItem(Expression function, List<ColumnDef> coldeflist) {}
 
     /// `XMLTABLE(…)`
-    record RangeTableFunc(
-            boolean lateral,
-            Expression docexpr,
-            Expression rowexpr,
-            List<ResTarget> namespaces,
-            List<RangeTableFuncCol> columns,
-            @Nullable Alias alias,
-            int location)
-            implements TableRef {}
-
-    /// A column of XMLTABLE; `typeName` is null with FOR ORDINALITY.
-    record RangeTableFuncCol(
-            String colname,
-            @Nullable TypeName typeName,
-            boolean isNotNull,
-            @Nullable Expression colexpr,
-            @Nullable Expression coldefexpr,
-            int location) {}
+    record RangeTableFunc(@Nullable Alias alias) implements TableRef {}
 
     enum JoinType {
         INNER,

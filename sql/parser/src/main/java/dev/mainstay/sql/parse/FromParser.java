@@ -116,10 +116,10 @@ final class FromParser {
             if (t.is(LPAREN)) {
                 return new RangeSubselect(true, SelectParser.inParentheses(t), alias(t));
             }
-            return t.is(XMLTABLE) ? XmlTableParser.read(t, true) : function(t, true);
+            return t.is(XMLTABLE) ? UnsupportedParser.xmlTable(t) : function(t, true);
         }
         if (t.is(XMLTABLE, LPAREN)) {
-            return XmlTableParser.read(t, false);
+            return UnsupportedParser.xmlTable(t);
         }
         if (isFunction(t)) {
             return function(t, false);

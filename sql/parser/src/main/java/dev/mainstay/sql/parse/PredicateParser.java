@@ -12,7 +12,6 @@ import dev.mainstay.sql.ast.Expression.NullTest;
 import dev.mainstay.sql.ast.Expression.SubLink;
 import dev.mainstay.sql.ast.Expression.SubLinkType;
 import dev.mainstay.sql.ast.Expression.XmlExpr;
-import dev.mainstay.sql.ast.Expression.XmlExprOp;
 import dev.mainstay.sql.ast.ExpressionLocations;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,9 +53,7 @@ final class PredicateParser {
             return new AExpr(kind, List.of("="), left, right, location);
         }
         if (t.accept(DOCUMENT)) {
-            var test =
-                    new XmlExpr(
-                            XmlExprOp.IS_DOCUMENT, null, List.of(), List.of(left), false, location);
+            var test = new XmlExpr(location);
             return isNot ? ExpressionParser.not(test, location) : test;
         }
         if (isRestricted) {

@@ -54,7 +54,7 @@ final class SpecialFormParser {
                     XMLPI,
                     XMLROOT,
                     XMLSERIALIZE ->
-                    XmlFunctionParser.read(t);
+                    UnsupportedParser.xmlFunction(t);
             default -> null;
         };
     }

@@ -2,13 +2,16 @@ package dev.mainstay.sql.parse;
 
 import static dev.mainstay.sql.parse.Token.*;
 
+import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.ObjectStmt;
 import dev.mainstay.sql.ast.Statement;
 import dev.mainstay.sql.ast.Statement.UnsupportedStmt;
+import dev.mainstay.sql.ast.TableRef;
 import java.util.List;
 import java.util.Locale;
 
-/// Recognizes unsupported statements by their first keywords, and skips to their end.
+/// Recognizes unsupported statements by their first keywords, and skips to their end. Skips the
+/// arguments of the SQL/XML functions likewise.
 final class UnsupportedParser {
 
     private static final String KINDS =
@@ -64,6 +67,28 @@ final class UnsupportedParser {
                 || KINDS.startsWith(words + ",")
                 || KINDS.contains(", " + words + " ")
                 || KINDS.contains(", " + words + ",");
+    }
+
+    static Expression xmlFunction(Tokens t) {
+        int location = t.location();
+        skipCall(t);
+        return new Expression.XmlExpr(location);
+    }
+
+    static TableRef xmlTable(Tokens t) {
+        skipCall(t);
+        return new TableRef.RangeTableFunc(FromParser.alias(t));
+    }
+
+    private static void skipCall(Tokens t) {
+        t.skip();
+        t.expect(LPAREN);
+        for (int depth = 1; depth > 0; t.skip()) {
+            if (t.is(EOF) || t.is(SEMICOLON)) {
+                throw t.syntaxError();
+            }
+            depth += t.is(LPAREN) ? 1 : t.is(RPAREN) ? -1 : 0;
+        }
     }
 
     /// Skips to the end of the current statement.

@@ -16,10 +16,10 @@
 /// [DefinitionParser], [UnsupportedParser].
 ///
 /// **Queries and DML:** [SelectParser], [SelectOptionParser], [CteParser], [FromParser],
-/// [WindowParser], [DmlParser], [XmlTableParser].
+/// [WindowParser], [DmlParser].
 ///
 /// **Expressions:** [ExpressionParser], [PredicateParser], [OperandParser], [FunctionCallParser],
-/// [SpecialFormParser], [XmlFunctionParser].
+/// [SpecialFormParser].
 ///
 /// **Tables:** [CreateTableParser], [ColumnParser], [ConstraintParser], [ConstraintAttributes],
 /// [ForeignKeyParser], [PartitionParser], [IndexParser], [AlterTableParser], [AlterActionParser].

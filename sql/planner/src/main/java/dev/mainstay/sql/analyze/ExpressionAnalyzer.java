@@ -86,8 +86,7 @@ final class ExpressionAnalyzer {
                                     "source for a multiple-column UPDATE item must be a sub-SELECT"
                                             + " or ROW() expression")
                             .at(location);
-            case Expression.XmlExpr _, Expression.XmlSerialize _ ->
-                    throw SqlException.unsupported("XML").at(location);
+            case Expression.XmlExpr _ -> throw SqlException.unsupported("XML").at(location);
         };
     }
 

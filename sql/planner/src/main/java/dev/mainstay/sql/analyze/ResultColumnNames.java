@@ -9,7 +9,6 @@ import dev.mainstay.sql.kind.SqlJsonForm;
 import dev.mainstay.sql.parse.Parser;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /// Chooses the name of a result column that has no alias. PostgreSQL: `FigureColname`.
@@ -76,9 +75,6 @@ public final class ResultColumnNames {
             case Expression.CoalesceExpr _ -> strong("coalesce");
             case Expression.MinMaxExpr minMax -> strong(minMax.isGreatest() ? "greatest" : "least");
             case Expression.SqlValueFunction value -> strong(ExpressionAnalyzer.sqlName(value));
-            case Expression.XmlExpr xml when xml.op() != Expression.XmlExprOp.IS_DOCUMENT ->
-                    strong(xml.op().name().toLowerCase(Locale.ROOT));
-            case Expression.XmlSerialize _ -> strong("xmlserialize");
             default -> null;
         };
     }
