@@ -141,7 +141,7 @@ final class CommitSender {
         }
     }
 
-    void awaitFormat() {
+    private void awaitFormat() {
         if (!ClusterWait.of(WaitEvent.NODE_START, waits.timeout)
                 .until(GatewayWaits.POLL, formats::isSupported)) {
             throw unavailable("no leader has raised the cluster's format yet");

@@ -325,9 +325,4 @@ public final class GatewayStore implements ReplicatedStore {
     public boolean allows(Feature feature) {
         return formats.allows(feature);
     }
-
-    @Override
-    public void awaitFormat() {
-        commits.awaitFormat();
-    }
 }

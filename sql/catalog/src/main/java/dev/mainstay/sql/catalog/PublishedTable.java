@@ -18,15 +18,13 @@ import org.jspecify.annotations.Nullable;
 /// @param columns the columns to send, in the order that `target` has; never dropped ones
 /// @param rowFilters for each action the conditions, as stored SQL, of which a row must meet one.
 ///   An action without an entry sends all rows
-/// @param identityColumns the attribute numbers of the replica identity, ascending
 /// @param target the table itself, or the partitioned table under whose name its changes are sent
 public record PublishedTable(
         Relation target,
         Set<Action> actions,
         List<Column> columns,
         Map<Action, List<String>> rowFilters,
-        ReplicaIdentityKind identity,
-        List<Integer> identityColumns) {
+        ReplicaIdentityKind identity) {
     /// Returns null if none of the publications covers the table. Throws 42704 for an unknown
     /// publication, and 0A000 if the column lists differ. Reads nothing but `catalog`, which may be
     /// a past one.
@@ -62,8 +60,7 @@ public record PublishedTable(
                         .map(column -> table.column(numbers.inChild(column.number())))
                         .toList(),
                 rowFilters(catalog, deciding, target),
-                table.replicaIdentity().kind(),
-                ReplicaIdentity.columnsOf(table));
+                table.replicaIdentity().kind());
     }
 
     /// Returns the conditions of which a row must meet one; empty if all rows are sent.

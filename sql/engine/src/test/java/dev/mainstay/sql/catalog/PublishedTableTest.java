@@ -56,7 +56,7 @@ class PublishedTableTest {
         assertThat(table.rowFilters(INSERT)).containsExactly("(id < 10)", "(id > 99)");
         assertThat(table.rowFilters(UPDATE)).containsExactly("(id < 10)");
         assertThat(table.rowFilters(DELETE)).containsExactly("(id > 99)");
-        assertThat(table.identityColumns()).containsExactly(1);
+        assertThat(ReplicaIdentity.columnsOf(table.target())).containsExactly(1);
     }
 
     @Test

@@ -193,8 +193,7 @@ final class FunctionLookup {
             Arrays.fill(types, declared - 1, types.length, procedure.variadic());
         }
         int variadics = isVariadic ? count - declared + 1 : 0;
-        return new OverloadCandidate(
-                procedure.oid(), types, variadics, missing, order, pathPosition);
+        return new OverloadCandidate(procedure.oid(), types, variadics, order, pathPosition);
     }
 
     /// Returns the parameter index for each argument, or null if the names do not match.
@@ -243,8 +242,7 @@ final class FunctionLookup {
                 } else if (preference == 0) {
                     found.set(
                             i,
-                            new OverloadCandidate(
-                                    0, other.types(), 0, 0, null, other.pathPosition()));
+                            new OverloadCandidate(0, other.types(), 0, null, other.pathPosition()));
                 }
                 return;
             }

@@ -55,10 +55,6 @@ final class SortedRun implements AutoCloseable {
         lookup = new RunPosition(this, true);
     }
 
-    long bytes() {
-        return file.size() + index.root.bytes.length;
-    }
-
     /// Returns a position at the key's newest version whose tag passes the test, or null. The
     /// position is valid until the next call.
     @Nullable RunPosition find(byte[] key, long hash, LongPredicate test) {

@@ -1,7 +1,6 @@
 package dev.mainstay.sql.txn.store;
 
 import dev.mainstay.sql.error.SqlErrors;
-import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.command.Command;
@@ -59,26 +58,16 @@ public interface ReplicatedStore {
 
     /// Fails with 55000 unless the cluster allows the feature.
     default void require(Feature feature) {
-        awaitFormat();
         if (!allows(feature)) {
-            throw unavailable(feature);
+            throw SqlErrors.wrongState(
+                            feature.description() + " cannot be used until the upgrade is finished")
+                    .withDetail("Every member must read format %d.".formatted(feature.format()))
+                    .withHint(
+                            "Finish the upgrade: start the new version on every member, or remove"
+                                    + " the members that are gone. TABLE ha.upgrade_status lists"
+                                    + " them.");
         }
     }
-
-    /// Returns the error for a cluster whose format does not allow the feature yet.
-    static SqlException unavailable(Feature feature) {
-        return SqlErrors.wrongState(
-                        feature.description() + " cannot be used until the upgrade is finished")
-                .withDetail("Every member must read format %d.".formatted(feature.format()))
-                .withHint(
-                        "Finish the upgrade: start the new version on every member, or remove"
-                                + " the members that are gone. TABLE ha.upgrade_status lists"
-                                + " them.");
-    }
-
-    /// Waits until the members of a new cluster have agreed on a format that includes SQL. Fails
-    /// with 57P03 if they do not.
-    default void awaitFormat() {}
 
     /// Returns the size above which a row's largest values are stored outside the row.
     default int rowBytesMax() {
