@@ -100,8 +100,7 @@ final class PlanRound {
 
     /// Returns whether both plans were cheap enough to run the statement again.
     private boolean compareWork(String sql) {
-        var plans = servers.explain(sql);
-        return tally.add(seed, sql, PlanWork.of(plans.expected()), PlanWork.of(plans.actual()));
+        return tally.add(seed, sql, servers.explain(sql));
     }
 
     private void command(String sql) {

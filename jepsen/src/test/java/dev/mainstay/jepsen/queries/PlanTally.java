@@ -35,7 +35,13 @@ final class PlanTally {
     private int costlyInPostgres;
 
     /// Returns whether neither plan is quadratic.
-    boolean add(long seed, String sql, PlanWork theirs, PlanWork ours) {
+    boolean add(long seed, String sql, Outcome plans) {
+        var theirs = PlanWork.of(plans.expected());
+        var ours = PlanWork.of(plans.actual());
+        var states = List.of(Servers.state(plans.expected()), Servers.state(plans.actual()));
+        if (!states.getFirst().equals(states.getLast()) && !states.contains("57014")) {
+            addWrongAnswer(seed, Statement.command(sql), plans);
+        }
         statements++;
         if (isCostly(ours, theirs) && theirs.rows() > 0) {
             costly.add(new Finding(seed, sql, theirs, ours));

@@ -1,5 +1,7 @@
 package dev.mainstay.jepsen.queries;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.mainstay.jepsen.compat.SqlClient.Answer;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -13,18 +15,19 @@ record PlanWork(long rows, List<String> plan) {
     static final long QUADRATIC = 250_000;
 
     private static final Pattern STEP =
-            Pattern.compile("(.*)\\(actual rows=(\\d+) loops=(\\d+)\\)");
+            Pattern.compile("(.*)\\(actual rows=([\\d.]+) loops=(\\d+)\\)");
     private static final Pattern COUNTED =
             Pattern.compile("(?<!Bitmap Index|Subquery) Scan|Join|Nested Loop");
     private static final Pattern REMOVED = Pattern.compile("Rows Removed by [\\w ]+: (\\d+)");
 
     static PlanWork of(Answer explained) {
         if (!explained.error().isEmpty()) {
-            // The comparison of the answers reports any other error.
+            // PlanTally reports any other error.
             return new PlanWork(
                     Servers.state(explained).equals("57014") ? QUADRATIC : 0,
                     List.of(explained.error().toString()));
         }
+        assertThat(explained.rows()).as("a plan with counts").anyMatch(STEP.asPredicate());
         long rows = 0;
         long loops = 0;
         for (var line : explained.rows()) {
@@ -34,7 +37,7 @@ record PlanWork(long rows, List<String> plan) {
                 loops = Long.parseLong(step.group(3));
                 rows +=
                         COUNTED.matcher(step.group(1)).find()
-                                ? loops * (1 + Long.parseLong(step.group(2)))
+                                ? loops * (1 + Math.round(Double.parseDouble(step.group(2))))
                                 : 0;
             } else if (removed.find()) {
                 rows += loops * Long.parseLong(removed.group(1));

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /// | property | meaning |
 /// |---|---|
 /// | `queries.seed` | the seed of the first round; each further round takes the next number |
-/// | `queries.rounds`, `queries.seconds` | the run ends when either is reached |
+/// | `queries.rounds` | the number of rounds |
 /// | `queries.shrink` | the seconds that may be spent on making a finding small |
 /// | `queries.policies` | `true` runs only the rounds about row level security |
 /// | `sql.port`, `postgres.port`, `postgres.database` | servers that run already |
@@ -37,48 +37,54 @@ class RandomQueriesTest {
 
     @Test
     void fixedSeeds_getTheAnswersOfPostgres() throws IOException {
-        run(false, 1, 4, 15);
+        run(false, 1, 4);
     }
 
     @Test
     @Tag("long")
     void randomSeeds_getTheAnswersOfPostgres() throws IOException {
-        run(false, ThreadLocalRandom.current().nextLong(1L << 40), Integer.MAX_VALUE, 900);
+        run(false, newSeed(), 300);
     }
 
     @Test
     void tinyThresholds_andAFollower_changeNoAnswer() throws IOException {
-        run(true, 5, 2, 5);
+        run(true, 5, 2);
     }
 
     @Test
     @Tag("long")
     void tinyThresholds_andAFollower_changeNoAnswer_ofRandomSeeds() throws IOException {
-        run(true, ThreadLocalRandom.current().nextLong(1L << 40), Integer.MAX_VALUE, 450);
+        run(true, newSeed(), 60);
     }
 
     @Test
     @Tag("long")
     void plans_rarelyDoFarMoreWorkThanThoseOfPostgres() throws IOException {
-        run(
-                false,
-                ThreadLocalRandom.current().nextLong(1L << 40),
-                Integer.MAX_VALUE,
-                240,
-                RandomQueriesTest::comparePlans);
+        run(false, newSeed(), 20, RandomQueriesTest::comparePlans);
+    }
+
+    @Test
+    @Tag("long")
+    @Tag("release")
+    void seedsOfTheRelease_getTheAnswersOfPostgres() throws IOException {
+        run(false, 101, 30);
+        run(true, 201, 4);
+    }
+
+    private static long newSeed() {
+        return ThreadLocalRandom.current().nextLong(1L << 40);
     }
 
     /// @param isTiny whether the session is on a follower of a cluster with tiny thresholds
-    private static void run(boolean isTiny, long seed, int rounds, int seconds) throws IOException {
-        run(isTiny, seed, rounds, seconds, RandomQueriesTest::compare);
+    private static void run(boolean isTiny, long seed, int rounds) throws IOException {
+        run(isTiny, seed, rounds, RandomQueriesTest::compare);
     }
 
     private interface Comparison {
-        void run(Servers servers, long first, int rounds, Duration limit) throws IOException;
+        void run(Servers servers, long first, int rounds) throws IOException;
     }
 
-    private static void run(
-            boolean isTiny, long seed, int rounds, int seconds, Comparison comparison)
+    private static void run(boolean isTiny, long seed, int rounds, Comparison comparison)
             throws IOException {
         var postgresPort = Integer.getInteger("postgres.port");
         var mainstayPort = Integer.getInteger("sql.port");
@@ -92,8 +98,7 @@ class RandomQueriesTest {
             comparison.run(
                     servers,
                     Long.getLong("queries.seed", seed),
-                    Integer.getInteger("queries.rounds", rounds),
-                    Duration.ofSeconds(Integer.getInteger("queries.seconds", seconds)));
+                    Integer.getInteger("queries.rounds", rounds));
         }
     }
 
@@ -109,13 +114,11 @@ class RandomQueriesTest {
         }
     }
 
-    private static void compare(Servers servers, long first, int rounds, Duration limit)
-            throws IOException {
+    private static void compare(Servers servers, long first, int rounds) throws IOException {
         var shrinkTime = Duration.ofSeconds(Integer.getInteger("queries.shrink", 20));
         boolean arePoliciesAlone = Boolean.getBoolean("queries.policies");
         var tally = new Tally();
         var findings = new ArrayList<String>();
-        long deadline = System.nanoTime() + limit.toNanos();
         long seed = first;
         System.out.println("first seed: " + first);
         do {
@@ -129,26 +132,22 @@ class RandomQueriesTest {
             seed++;
             found.ifPresent(findings::add);
             found.ifPresent(System.out::println);
-        } while (seed - first < rounds
-                && System.nanoTime() - deadline < 0
-                && findings.size() < MAX_FINDINGS);
+        } while (seed - first < rounds && findings.size() < MAX_FINDINGS);
         System.out.printf("seeds %d to %d: %s%n", first, seed - 1, tally);
         Files.writeString(Path.of("target", "query-findings.sql"), String.join("\n", findings));
         Files.writeString(Path.of("target", "query-errors.sql"), tally.tolerated());
         assertThat(findings).isEmpty();
         if (!arePoliciesAlone) {
-            assertThat(tally.shareOfQueriesWithRows()).isGreaterThan(0.4);
+            tally.assertMeaningful();
         }
     }
 
-    private static void comparePlans(Servers servers, long first, int rounds, Duration limit)
-            throws IOException {
+    private static void comparePlans(Servers servers, long first, int rounds) throws IOException {
         var tally = new PlanTally();
-        long deadline = System.nanoTime() + limit.toNanos();
         long seed = first;
         do {
             new PlanRound(seed++, servers, tally).run();
-        } while (seed - first < rounds && System.nanoTime() - deadline < 0);
+        } while (seed - first < rounds);
         System.out.printf("seeds %d to %d: %s%n", first, seed - 1, tally);
         Files.writeString(Path.of("target", "plan-findings.sql"), tally.report());
         assertThat(tally.wrongAnswers()).isEmpty();

@@ -10,8 +10,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Everything that one seed generates: a few tables, and then queries, writes and migrations. A
-/// round ends early if the servers' states may differ: after a finding, or a command that timed
-/// out.
+/// round ends early if the servers' states may differ: after a finding, or a command that only one
+/// of them has run.
 final class Round {
 
     private static final int STEPS = 250;
@@ -76,6 +76,7 @@ final class Round {
             }
         }
         if (finding == null) {
+            tally.endRound(!hasEnded);
             return Optional.empty();
         }
         finding.shrinkScript();
@@ -281,7 +282,10 @@ final class Round {
         }
         hasEnded =
                 finding != null
-                        || (outcome.verdict() == Verdict.OPEN && statement.kind() == Kind.COMMAND);
+                        || (outcome.verdict() == Verdict.OPEN
+                                && statement.kind() == Kind.COMMAND
+                                && (outcome.expected().error().isEmpty()
+                                        || outcome.actual().error().isEmpty()));
         boolean hasSucceeded = outcome.verdict() == Verdict.SAME_RESULT;
         if (hasSucceeded && !statement.isReadOnly()) {
             history.add(statement);

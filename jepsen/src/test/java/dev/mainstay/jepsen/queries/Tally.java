@@ -1,5 +1,7 @@
 package dev.mainstay.jepsen.queries;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.mainstay.jepsen.queries.Servers.Outcome;
 import dev.mainstay.jepsen.queries.Servers.Verdict;
 import java.util.EnumMap;
@@ -12,11 +14,20 @@ final class Tally {
 
     private final Map<Verdict, Integer> verdicts = new EnumMap<>(Verdict.class);
     private final Map<String, String> tolerated = new TreeMap<>();
+    private final Map<AcceptedDifference, Integer> accepted =
+            new EnumMap<>(AcceptedDifference.class);
+    private int statements;
+    private int rounds;
+    private int unfinishedRounds;
     private int queries;
     private int queriesWithRows;
 
     void add(Statement statement, Outcome outcome) {
         verdicts.merge(outcome.verdict(), 1, Integer::sum);
+        statements++;
+        if (outcome.accepted() != null) {
+            accepted.merge(outcome.accepted(), 1, Integer::sum);
+        }
         if (statement.isReadOnly()) {
             queries++;
             if (outcome.verdict() == Verdict.SAME_RESULT && !outcome.actual().rows().isEmpty()) {
@@ -29,7 +40,9 @@ final class Tally {
             var errors =
                     "%s, PostgreSQL: %s, Mainstay: %s"
                             .formatted(
-                                    outcome.verdict(),
+                                    outcome.accepted() == null
+                                            ? outcome.verdict()
+                                            : outcome.accepted(),
                                     outcome.expected().error().getOrDefault('M', "no error"),
                                     outcome.actual().error().getOrDefault('M', "no error"));
             tolerated.merge(
@@ -39,8 +52,19 @@ final class Tally {
         }
     }
 
-    double shareOfQueriesWithRows() {
-        return (double) queriesWithRows / queries;
+    void endRound(boolean isFinished) {
+        rounds++;
+        unfinishedRounds += isFinished ? 0 : 1;
+    }
+
+    /// Fails if the run has compared too little, or has excused too much.
+    void assertMeaningful() {
+        assertThat(queriesWithRows).as("queries with rows").isGreaterThan(queries * 2 / 5);
+        assertThat(unfinishedRounds).as("unfinished rounds").isLessThanOrEqualTo(2 + rounds / 4);
+        accepted.forEach((reason, count) ->
+                assertThat(count)
+                        .as("%s; see target/query-errors.sql", reason)
+                        .isLessThanOrEqualTo(reason.limit(statements)));
     }
 
     /// Returns each tolerated pair of errors, with the shortest statement that caused it.
@@ -52,7 +76,7 @@ final class Tally {
 
     @Override
     public String toString() {
-        return "%d queries, %d with rows; all statements: %s"
-                .formatted(queries, queriesWithRows, verdicts);
+        return "%d queries, %d with rows; all statements: %s; accepted: %s; %d unfinished rounds"
+                .formatted(queries, queriesWithRows, verdicts, accepted, unfinishedRounds);
     }
 }

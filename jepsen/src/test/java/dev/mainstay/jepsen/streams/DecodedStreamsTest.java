@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.mainstay.jepsen.cluster.MainstayCluster;
 import dev.mainstay.jepsen.cluster.PostgresServers;
 import dev.mainstay.jepsen.compat.SqlClient;
-import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
@@ -21,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /// | property | meaning |
 /// |---|---|
 /// | `streams.seed` | the seed of the first round; each further round takes the next number |
-/// | `streams.rounds`, `streams.seconds` | the run ends when either is reached |
+/// | `streams.rounds` | the number of rounds |
 ///
 /// The script of each finding is written to `target/stream-SEED.sql`.
 @Tag("blackbox")
@@ -32,7 +30,7 @@ class DecodedStreamsTest {
     @Test
     void fixedSeeds_getTheStreamsOfPostgres_withTinyThresholds() throws IOException {
         try (var cluster = MainstayCluster.startTiny(1)) {
-            compare(cluster.sqlPort(0), 1, 2, 10);
+            compare(cluster.sqlPort(0), 1, 2);
         }
     }
 
@@ -40,7 +38,7 @@ class DecodedStreamsTest {
     @Tag("long")
     void randomSeeds_getTheStreamsOfPostgres() throws IOException {
         try (var cluster = MainstayCluster.startCalm(1)) {
-            compare(cluster.sqlPort(0), randomSeed(), Integer.MAX_VALUE, 600);
+            compare(cluster.sqlPort(0), randomSeed(), 300);
         }
     }
 
@@ -48,10 +46,24 @@ class DecodedStreamsTest {
     @Tag("long")
     void randomSeeds_getTheStreamsOfPostgres_withTinyThresholds_throughAFollower()
             throws IOException {
+        compareThroughAFollower(randomSeed(), 100);
+    }
+
+    @Test
+    @Tag("long")
+    @Tag("release")
+    void seedsOfTheRelease_getTheStreamsOfPostgres() throws IOException {
+        try (var cluster = MainstayCluster.startCalm(1)) {
+            compare(cluster.sqlPort(0), 101, 30);
+        }
+        compareThroughAFollower(201, 8);
+    }
+
+    private static void compareThroughAFollower(long seed, int rounds) throws IOException {
         try (var cluster = MainstayCluster.startTiny(2);
                 var first = new SqlClient(cluster.sqlPort(0), "postgres", Map.of())) {
             boolean isLeader = first.run("select pg_is_in_recovery()").rows().contains("f");
-            compare(cluster.sqlPort(isLeader ? 1 : 0), randomSeed(), Integer.MAX_VALUE, 600);
+            compare(cluster.sqlPort(isLeader ? 1 : 0), seed, rounds);
         }
     }
 
@@ -59,12 +71,10 @@ class DecodedStreamsTest {
         return ThreadLocalRandom.current().nextLong(1L << 40);
     }
 
-    private static void compare(int port, long firstSeed, int rounds, int seconds)
-            throws IOException {
+    private static void compare(int port, long firstSeed, int rounds) throws IOException {
         long first = Long.getLong("streams.seed", firstSeed);
         long end = first + Integer.getInteger("streams.rounds", rounds);
-        var deadline =
-                Deadline.in(Duration.ofSeconds(Integer.getInteger("streams.seconds", seconds)));
+
         var findings = new ArrayList<String>();
         long seed = first;
         long lines = 0;
@@ -78,10 +88,10 @@ class DecodedStreamsTest {
                     findings.add(script.substring(script.lastIndexOf("\nseed ") + 1));
                 }
                 seed++;
-            } while (seed < end && !deadline.hasPassed() && findings.size() < FINDINGS_MAX);
+            } while (seed < end && findings.size() < FINDINGS_MAX);
         }
         System.out.printf("seeds %d to %d: %d lines compared%n", first, seed - 1, lines);
         assertThat(findings).isEmpty();
-        assertThat(lines).isGreaterThan(500);
+        assertThat(lines).isGreaterThan(250 * (end - first));
     }
 }

@@ -76,7 +76,7 @@ final class StatementGenerator {
                 templates.add(parts[1]);
             }
         }
-        return new Statement(expand(pick(templates)), name.equals("one"));
+        return new Statement(expand(pick(templates)), !name.equals("many"));
     }
 
     private String pick(List<String> choices) {

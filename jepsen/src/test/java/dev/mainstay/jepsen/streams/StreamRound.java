@@ -1,6 +1,7 @@
 package dev.mainstay.jepsen.streams;
 
 import dev.mainstay.jepsen.compat.SqlClient;
+import dev.mainstay.jepsen.compat.SqlClient.Answer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -23,6 +24,9 @@ final class StreamRound {
     /// PostgreSQL may swap a message with the next change of another subtransaction. These messages
     /// take that place, and are not compared.
     private static final String PADDING = EMIT.formatted("padding", "");
+
+    /// The SQLSTATEs that blame a statement, and not the server.
+    private static final String MISTAKE = "(0A|22|23|2B|42)...|55000|55006|55P04";
 
     private static final int TRANSACTIONS = 25;
 
@@ -96,15 +100,25 @@ final class StreamRound {
     /// Returns whether the statement succeeded. It must do so on both servers, or on neither.
     private boolean both(String statement) throws IOException {
         script.add(shortened(statement) + ";");
-        var expected = servers.getFirst().run(statement).error();
-        var actual = servers.getLast().run(statement).error();
-        // PostgreSQL also defers the check of a foreign key that is NULL, and so refuses DDL that
-        // we run. The caller then rolls the statement back on both servers.
-        boolean isRefusedAlone = expected.toString().contains("has pending trigger events");
-        if (expected.isEmpty() != actual.isEmpty() && !isRefusedAlone) {
+        var expected = servers.getFirst().run(statement);
+        var actual = servers.getLast().run(statement);
+        if (!agree(expected, actual)) {
             throw difference("the last statement", expected.toString(), actual.toString());
         }
-        return expected.isEmpty();
+        return expected.error().isEmpty();
+    }
+
+    /// Returns whether both servers have changed as many rows, or have refused the statement.
+    static boolean agree(Answer expected, Answer actual) {
+        var theirs = expected.error().getOrDefault('C', expected.tag());
+        var ours = actual.error().getOrDefault('C', actual.tag());
+        // PostgreSQL also defers the check of a foreign key that is NULL, and so refuses DDL that
+        // we run. The caller then rolls the statement back on both servers.
+        if (expected.error().toString().contains("has pending trigger events")) {
+            return actual.error().isEmpty() || ours.matches(MISTAKE);
+        }
+        // A statement with two mistakes may report either.
+        return theirs.equals(ours) || (theirs.matches(MISTAKE) && ours.matches(MISTAKE));
     }
 
     private void compareSlots() throws IOException {
@@ -150,6 +164,11 @@ final class StreamRound {
                                         .map(row -> HexFormat.of().parseHex(row.substring(2)))
                                         .toList())
                         : answer.rows();
+        return comparable(lines);
+    }
+
+    /// Returns the lines of a stream without what may differ between the servers.
+    static List<String> comparable(List<String> lines) {
         var stream = new ArrayList<String>();
         var rows = new ArrayList<String>();
         for (var line : lines) {
