@@ -34,6 +34,7 @@ public final class AsyncKillLoop {
                     + " where outcome = 'lost'";
 
     private final Options options;
+    private final ClientFailures failures = ClientFailures.ofAllThreads();
     private final LocalArena arena;
     private final Random random;
 
@@ -74,7 +75,7 @@ public final class AsyncKillLoop {
         for (int kill = 0; kill < options.number("kills"); kill++) {
             writeUntilKilled(kill % 2 == 0);
         }
-        return verdict() && isFaster;
+        return verdict() && isFaster && failures.isEmpty();
     }
 
     private int leader() {
@@ -226,7 +227,7 @@ public final class AsyncKillLoop {
     }
 
     /// Returns true if a surviving row was begun after a lost row had been acknowledged.
-    private static boolean hasHole(List<Row> rows, Set<Long> kept) {
+    static boolean hasHole(List<Row> rows, Set<Long> kept) {
         var lost = rows.stream().filter(row -> !kept.contains(row.id())).toList();
         return rows.stream()
                 .filter(row -> kept.contains(row.id()))

@@ -31,6 +31,7 @@ public final class KillLoop {
     private static final Duration LAST_ANSWERS = Duration.ofSeconds(60);
 
     private final Options options;
+    private final ClientFailures failures = ClientFailures.ofAllThreads();
     private final Failover failover = new Failover();
     private final AtomicBoolean stop = new AtomicBoolean();
     private final List<Writer> writers = new ArrayList<>();
@@ -112,7 +113,7 @@ public final class KillLoop {
                 "kill to first write: p50 %d ms, p99 %d ms, max %d ms%n",
                 firstWrites.getValueAtPercentile(50), p99, firstWrites.getMaxValue());
         var isFast = p99 <= options.number("p99-millis");
-        var isClean = ledger(cluster).isClean();
+        var isClean = ledger(cluster).isClean() && failures.isEmpty();
         var isSame = isSame(cluster);
         System.out.println(isFast && isClean && isSame ? "PASS" : "FAIL");
         return isFast && isClean && isSame;

@@ -43,6 +43,7 @@ final class MixedLoad implements AutoCloseable {
     private static final int EVENTS_PER_WATCH = 2_000;
     private static final int FILL_PUTS = 300_000;
     private static final int FILL_CLIENTS = 128;
+    private static final String FULL_WATCH = "watch with all its events";
     private static final String VALUE = "v".repeat(200);
     private static final ByteString ALL_FROM = ByteString.copyFromUtf8("soak/");
     private static final ByteString ALL_TO = ByteString.copyFromUtf8("soak0");
@@ -53,7 +54,13 @@ final class MixedLoad implements AutoCloseable {
     private final Map<String, AtomicLong> done = new ConcurrentSkipListMap<>();
     private final Map<String, AtomicLong> errors = new ConcurrentSkipListMap<>();
 
-    record Counts(Map<String, Long> done, Map<String, Long> errors) {}
+    record Counts(Map<String, Long> done, Map<String, Long> errors) {
+
+        /// Returns whether no call has failed, and the watches have received events.
+        boolean isClean() {
+            return errors.isEmpty() && done.containsKey(FULL_WATCH);
+        }
+    }
 
     private interface Client {
         void step(ManagedChannel channel) throws InterruptedException;
@@ -192,6 +199,9 @@ final class MixedLoad implements AutoCloseable {
             while (events < EVENTS_PER_WATCH && !stop.get()) {
                 var response = call.read(1, TimeUnit.SECONDS);
                 events += response == null ? 0 : response.getEventsCount();
+            }
+            if (events >= EVENTS_PER_WATCH) {
+                count(done, FULL_WATCH);
             }
         } catch (TimeoutException e) {
             // No event came for a second, so the next step opens a new watch.

@@ -23,6 +23,7 @@ public final class Soak {
     private static final int NODES = 3;
 
     private final Options options;
+    private final ClientFailures failures = ClientFailures.ofAllThreads();
 
     private Soak(Options options) {
         this.options = options;
@@ -42,14 +43,14 @@ public final class Soak {
         }
     }
 
-    private static boolean judge(List<Series> series, MixedLoad.Counts counts) {
+    private boolean judge(List<Series> series, MixedLoad.Counts counts) {
         System.out.println(counts);
         var flat = true;
         for (var one : series) {
             System.out.println(one.verdict());
             flat &= one.isFlat();
         }
-        var passed = flat && counts.errors().isEmpty();
+        var passed = flat && counts.isClean() && failures.isEmpty();
         System.out.println(passed ? "PASS" : "FAIL");
         return passed;
     }

@@ -18,6 +18,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -32,7 +33,8 @@ import org.HdrHistogram.Histogram;
 /// With `--route leader` the writers are spread over all nodes, and only those on the node that
 /// goes down may see errors. With `--clock-minutes N` the clocks jump before each leader change, so
 /// that one is N minutes slow and one N minutes fast. With `--warmup N` the load runs for N seconds
-/// before the first change.
+/// before the first change. `--median-millis` and `--p99-millis` limit the writers' pauses, for
+/// each kind of change and of writer.
 public final class SqlKillLoop {
 
     private static final Map<String, String> OPTIONS =
@@ -44,6 +46,7 @@ public final class SqlKillLoop {
                     Map.entry("psql", "1"),
                     Map.entry("readers", "1"),
                     Map.entry("seed", "1"),
+                    Map.entry("median-millis", "3000"),
                     Map.entry("p99-millis", "3000"),
                     Map.entry("route", "local"),
                     Map.entry("clock-minutes", "0"),
@@ -53,6 +56,7 @@ public final class SqlKillLoop {
     private static final Duration RECOVERY = Duration.ofSeconds(60);
 
     private final Options options;
+    private final ClientFailures failures = ClientFailures.ofAllThreads();
     private final AtomicBoolean stop = new AtomicBoolean();
     private final Lives lives = new Lives(NODES);
     private final SqlReaders readers = new SqlReaders(stop, lives);
@@ -241,8 +245,8 @@ public final class SqlKillLoop {
             wrong += wrong(cluster.sqlPort(node));
         }
         System.out.printf(
-                "rows acknowledged %,d of %,d tried; missing or doubled on any node %d; digests"
-                        + " %s%n",
+                "rows acknowledged %,d of %,d tried; missing, doubled or never sent on any node %d;"
+                        + " digests %s%n",
                 acknowledged,
                 tried,
                 wrong,
@@ -258,7 +262,10 @@ public final class SqlKillLoop {
         System.out.println(readers);
         boolean isPassed =
                 wrong == 0
-                        && (!isRouted() || refusals.isEmpty())
+                        && refusals.keySet().stream()
+                                .allMatch(error -> isExpected(error, isRouted()))
+                        && failures.isEmpty()
+                        && (options.number("readers") == 0 || readers.haveAllSeenWrites(NODES))
                         && readers.wrong().isEmpty()
                         && MemberDigests.areEqual(digests)
                         && isSoonEnough()
@@ -268,8 +275,17 @@ public final class SqlKillLoop {
     }
 
     private boolean isSoonEnough() {
-        return pauses.values().stream()
-                .allMatch(t -> t.getValueAtPercentile(99) <= options.number("p99-millis"));
+        return pauses.values().stream().allMatch(times -> isWithinLimits(times, options));
+    }
+
+    static boolean isWithinLimits(Histogram pauses, Options options) {
+        return pauses.getValueAtPercentile(50) <= options.number("median-millis")
+                && pauses.getValueAtPercentile(99) <= options.number("p99-millis");
+    }
+
+    /// Returns whether a change of the leader explains an error on a connection that stays open.
+    static boolean isExpected(String error, boolean isRouted) {
+        return !isRouted && error.matches("(?s)(40001|25006|57P0[13]|08007) .*");
     }
 
     private long wrong(int port) throws SQLException {
@@ -286,10 +302,11 @@ public final class SqlKillLoop {
             }
         }
         for (var writer : writers) {
-            var missing = (BitSet) writer.acknowledged.clone();
-            missing.andNot(found.getOrDefault(writer.number, new BitSet()));
-            wrong += missing.cardinality();
+            wrong +=
+                    writer.countWrongRows(
+                            Objects.requireNonNullElseGet(
+                                    found.remove(writer.number), BitSet::new));
         }
-        return wrong;
+        return wrong + found.values().stream().mapToLong(BitSet::cardinality).sum();
     }
 }

@@ -7,6 +7,8 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -29,6 +31,11 @@ final class SqlReaders {
     private final ConcurrentSkipListMap<Long, Tick> ticks = new ConcurrentSkipListMap<>();
 
     private final ConcurrentSkipListMap<String, Long> wrong = new ConcurrentSkipListMap<>();
+
+    /// The node and the mode of each reader that has seen an increment.
+    private final Set<String> witnesses = ConcurrentHashMap.newKeySet();
+
+    private final AtomicLong sent = new AtomicLong();
     private final AtomicLong count = new AtomicLong();
     private final AtomicLong slowestNanos = new AtomicLong();
 
@@ -55,12 +62,12 @@ final class SqlReaders {
 
     /// Increments the row until stopped, through a URL with all hosts.
     void tick(String url) {
-        long value = 0;
+
         while (!stop.get()) {
             try (var connection = DriverManager.getConnection(url);
                     var statement = connection.createStatement()) {
                 while (!stop.get()) {
-                    value++;
+                    long value = sent.incrementAndGet();
                     // An update whose response was lost may still be applied after later updates.
                     statement.execute("update tick set n = %d where n < %1$d".formatted(value));
                     long now = System.nanoTime();
@@ -100,6 +107,9 @@ final class SqlReaders {
                 while (!stop.get()) {
                     life = lives.of(node);
                     seen = read(connection, mode, seen);
+                    if (seen > 0) {
+                        witnesses.add(node + " " + mode);
+                    }
                     LockSupport.parkNanos(PAUSE_NANOS);
                 }
             } catch (SQLException e) {
@@ -130,14 +140,28 @@ final class SqlReaders {
             long value = Long.parseLong(text(statement, "select n from tick"));
             slowestNanos.accumulateAndGet(System.nanoTime() - begin, Math::max);
             count.incrementAndGet();
-            if (value < expected) {
-                note(mode + " said less than it promises");
-            }
-            if (value < seen) {
-                note(mode + " went back");
-            }
+            judge(mode, value, expected, seen);
             return Math.max(seen, value);
         }
+    }
+
+    /// @param seen the highest value that the same reader has got before
+    void judge(Mode mode, long value, long expected, long seen) {
+        if (value < expected) {
+            note(mode + " said less than it promises");
+        }
+        if (value < seen) {
+            note(mode + " went back");
+        }
+        if (value > sent.get()) {
+            note(mode + " said more than was written");
+        }
+    }
+
+    /// Returns whether each node has shown an increment in each mode. If not, the reads prove
+    /// nothing.
+    boolean haveAllSeenWrites(int nodes) {
+        return witnesses.size() == nodes * Mode.values().length;
     }
 
     private static String text(Statement statement, String query) throws SQLException {
@@ -160,7 +184,11 @@ final class SqlReaders {
 
     @Override
     public String toString() {
-        return "reads on nodes that live: %,d, the slowest took %d ms; wrong or failed: %s"
-                .formatted(count.get(), Duration.ofNanos(slowestNanos.get()).toMillis(), wrong);
+        return "reads on nodes that live: %,d, the slowest took %d ms; wrong or failed: %s; %d pairs of node and mode saw writes"
+                .formatted(
+                        count.get(),
+                        Duration.ofNanos(slowestNanos.get()).toMillis(),
+                        wrong,
+                        witnesses.size());
     }
 }

@@ -44,6 +44,12 @@ abstract sealed class SqlWriter implements Runnable {
         pause.acknowledged(startedAt, System.nanoTime());
     }
 
+    /// Counts the acknowledged rows that are not stored, and the stored rows that were never sent.
+    final long countWrongRows(BitSet stored) {
+        return acknowledged.stream().filter(row -> !stored.get(row)).count()
+                + stored.stream().filter(row -> row >= count).count();
+    }
+
     /// Starts measuring a pause, just before the leader changes.
     final WritePause beginPause() {
         var begun = new WritePause();

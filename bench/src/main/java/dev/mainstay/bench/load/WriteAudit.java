@@ -5,6 +5,7 @@ import dev.mainstay.jepsen.cluster.KeyValues;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.Function;
 
 /// Compares the writers' acknowledgements with the stored data. Used once, after the writers have
 /// ended.
@@ -19,6 +20,11 @@ final class WriteAudit {
     private long refusedButStored;
 
     static WriteAudit of(List<Writer> writers, KeyValues stored) {
+        return of(writers, stored::prefix);
+    }
+
+    /// @param stored returns the entries under a prefix
+    static WriteAudit of(List<Writer> writers, Function<String, List<KeyValue>> stored) {
         var ledger = new WriteAudit();
         for (var writer : writers) {
             ledger.check(writer, stored);
@@ -39,11 +45,10 @@ final class WriteAudit {
                 .formatted(missing, doubled, wrong, refusedButStored, examples);
     }
 
-    private void check(Writer writer, KeyValues stored) {
+    private void check(Writer writer, Function<String, List<KeyValue>> stored) {
         var found = new BitSet();
-        stored.forEach(
-                writer.prefix(),
-                entry -> {
+        stored.apply(writer.prefix())
+                .forEach(entry -> {
                     var key = entry.getKey().toStringUtf8();
                     var operation = Integer.parseInt(key.substring(writer.prefix().length()));
                     found.set(operation);
@@ -75,11 +80,12 @@ final class WriteAudit {
         }
     }
 
-    private void checkCounter(String key, List<Writer> writers, KeyValues stored) {
+    private void checkCounter(
+            String key, List<Writer> writers, Function<String, List<KeyValue>> stored) {
         var sharing = writers.stream().filter(w -> w.counterKey().equals(key)).toList();
         var atLeast = sharing.stream().mapToLong(Writer::incremented).sum();
         var atMost = atLeast + sharing.stream().mapToLong(Writer::maybeIncremented).sum();
-        var entries = stored.get(key);
+        var entries = stored.apply(key);
         var count =
                 entries.isEmpty()
                         ? 0
