@@ -1,6 +1,7 @@
 package dev.mainstay.statemachine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.statemachine.feed.CompactedException;
 import dev.mainstay.statemachine.storage.Scratch;
@@ -8,6 +9,7 @@ import java.io.IOException;
 import java.util.List;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
@@ -62,6 +64,19 @@ class ModelTest {
             @ForAll("steps") List<Step> steps, @ForAll("shape") int shape)
             throws IOException, CompactedException {
         runOnDisk(steps, shape);
+    }
+
+    @Example
+    void aKeyThatOnlyTheStoreHas_isFound() throws IOException {
+        var log = new LogOfEntries(1, 20, SMALL);
+        assertThat(log.model.states.getLast()).isNotEmpty();
+        log.model.states.getLast().pollFirstEntry();
+
+        try (var scratch = new Scratch()) {
+            var run = new ModelRun(log, Medium.memory(), scratch.path(), 0);
+            assertThatThrownBy(() -> run.take(List.of()))
+                    .hasMessageContaining("[at %d]", log.model.revision());
+        }
     }
 
     @Provide

@@ -36,6 +36,7 @@ import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -92,6 +93,7 @@ final class ArchiveSimulation implements RecoveryProgress, AutoCloseable {
 
     private boolean hasHadStorm;
     private String lastSaid = "";
+    private Consumer<Map<Integer, Long>> falsification = _ -> {};
 
     private record Restored(Path image, ModelHistory history) {}
 
@@ -153,6 +155,11 @@ final class ArchiveSimulation implements RecoveryProgress, AutoCloseable {
                             .findFirst()
                             .orElseThrow());
         }
+    }
+
+    /// Changes the rows of each restore before the model sees them, which tests the model.
+    void falsifyRestores(Consumer<Map<Integer, Long>> change) {
+        falsification = change;
     }
 
     /// Takes so many random steps. A failure lists all that have led to it.
@@ -400,9 +407,11 @@ final class ArchiveSimulation implements RecoveryProgress, AutoCloseable {
         assertThat(report.matches()).isTrue();
         long lsn = RecoveryTarget.ofLsn(report.group(1)).value();
         try (var store = StateImage.openReadOnly(image)) {
+            var rows = new HashMap<>(Copy.of(store).rows());
+            falsification.accept(rows);
             return new Copy(
                     new Position(Long.parseLong(report.group(2)), 0, 0, lsn, 0),
-                    Copy.of(store).rows(),
+                    rows,
                     HexFormat.fromHexDigitsToLong(report.group(3)));
         }
     }

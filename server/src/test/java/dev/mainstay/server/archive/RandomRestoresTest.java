@@ -1,12 +1,11 @@
 package dev.mainstay.server.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.consensus.DurableFiles;
-import dev.mainstay.support.Deadline;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
@@ -16,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Each restore and each promotion of an [ArchiveSimulation] gives the right state, or refuses with
 /// the cause. Every fourth seed archives to S3. `-Dseed=N` begins the long form with that seed, and
-/// `-Dseconds=N` says how long it tries further ones.
+/// `-Dseeds=N` says how many it runs.
 @Tag("recovery")
 class RandomRestoresTest {
 
@@ -40,11 +39,20 @@ class RandomRestoresTest {
     }
 
     @Test
+    void aRestoreWithAWrongRow_isFound() throws Exception {
+        try (var simulation = new ArchiveSimulation(folder, 3, false, counts)) {
+            simulation.falsifyRestores(rows -> rows.merge(0, 999L, Long::sum));
+
+            assertThatThrownBy(() -> simulation.run(0)).hasMessageContaining("the step of Copy");
+        }
+    }
+
+    @Test
     @Tag("long")
     void randomSeeds() throws Exception {
-        var deadline = Deadline.in(Duration.ofSeconds(Long.getLong("seconds", 180)));
+        int seeds = Integer.getInteger("seeds", 24);
         long first = Long.getLong("seed", new Random().nextInt(1_000_000));
-        for (long seed = first; seed < first + 4 || !deadline.hasPassed(); seed++) {
+        for (long seed = first; seed < first + seeds; seed++) {
             simulate(seed, 80);
         }
         assertThat(counts)
