@@ -4,6 +4,7 @@ import dev.mainstay.jepsen.history.Event;
 import dev.mainstay.jepsen.history.Op;
 import dev.mainstay.jepsen.history.RunHistory;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -19,6 +20,12 @@ public final class Availability implements Checker {
     // A function with fewer calls is not checked. If it has any response, a burst is one call.
 
     private static final long CALLS_MIN = 20;
+    // A function that is refused so often must also succeed once.
+    private static final long REFUSALS_MAX = 100;
+
+    /// A node may still be starting for this long after a fault.
+    private static final Duration STARTING = Duration.ofSeconds(30);
+
     private static final Duration PAUSE = Duration.ofMillis(500);
 
     /// While no call of any function gets a response, the pause is so many times as long. Otherwise
@@ -48,11 +55,9 @@ public final class Availability implements Checker {
         this.longEnough = longEnough;
     }
 
-    /// Returns the thresholds for workloads in which some clients only read from one node. The
-    /// minimum of reads finds a node that serves none. It is far below what a node serves in the
-    /// minute after a restart on a busy machine, because this checker does not judge speed.
+    /// Returns the thresholds for workloads in which some clients only read from one node.
     public static Availability ofReaders() {
-        return new Availability(30, 10, Duration.ofSeconds(60), PAUSE);
+        return new Availability(30, 100, Duration.ofSeconds(60), PAUSE);
     }
 
     /// Returns the thresholds for all other workloads.
@@ -84,8 +89,8 @@ public final class Availability implements Checker {
         var findings = new Findings(name());
         byFunction.forEach((function, tally) -> judgeFunction(function, tally, findings));
         if (isLongEnough(history.events())) {
-            byNode.forEach((node, tally) ->
-                    judgeNode(node, tally, readsMin(calmNanos(history, node)), findings));
+            byNode.forEach(
+                    (node, tally) -> judgeNode(node, tally, readsMin(history, node), findings));
         }
         return findings.verdict();
     }
@@ -94,6 +99,13 @@ public final class Availability implements Checker {
         findings.count(function + " calls", tally.calls);
         findings.count(function + " ok", tally.ok);
         findings.count(function + " unknown", tally.unknown);
+        if (tally.ok == 0 && tally.answered >= REFUSALS_MAX) {
+            findings.add(
+                    "always-refused",
+                    "%s was refused %d times, and never succeeded"
+                            .formatted(function, tally.answered),
+                    List.of());
+        }
         var calls = tally.answered == 0 ? tally.calls : tally.counted();
         if (calls >= CALLS_MIN && tally.answered * 100 < tally.counted() * percentMin) {
             findings.add(
@@ -102,6 +114,34 @@ public final class Availability implements Checker {
                             .formatted(tally.answered, tally.counted(), function, percentMin),
                     List.of());
         }
+    }
+
+    /// A node owes the full minimum, but at most half of the reads that it was asked for while it
+    /// was neither under a fault nor starting. It owes a tenth of the minimum however few were
+    /// asked.
+    private long readsMin(RunHistory history, String node) {
+        var excused = new ArrayList<TimeSpan>();
+        for (var fault : history.faults()) {
+            var healed = fault.completion();
+            if (Restarts.isTarget(healed, node)) {
+                excused.add(
+                        new TimeSpan(
+                                fault.invoke().nanos(),
+                                healed == null
+                                        ? Long.MAX_VALUE
+                                        : healed.nanos() + STARTING.toNanos()));
+            }
+        }
+        long asked =
+                history.ops().stream()
+                        .map(Op::invoke)
+                        .filter(call ->
+                                call.about().node().equals(node) && !call.about().mode().isEmpty())
+                        .filter(call ->
+                                excused.stream().noneMatch(span -> span.contains(call.nanos())))
+                        .count();
+        long full = readsMin(calmNanos(history, node));
+        return Math.clamp(asked / 2, full / 10, full);
     }
 
     private long readsMin(long calmNanos) {

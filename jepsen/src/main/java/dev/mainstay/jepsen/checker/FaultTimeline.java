@@ -133,6 +133,10 @@ final class FaultTimeline {
         return period.nanos() - stalls.stream().mapToLong(period::shared).sum();
     }
 
+    boolean hasMostlyStalled() {
+        return runningNanos(new TimeSpan(0, end)) < end / 2;
+    }
+
     /// Describes the faults of the period and the last one before it, each on a new line.
     String describe(TimeSpan period) {
         var text = new StringBuilder();

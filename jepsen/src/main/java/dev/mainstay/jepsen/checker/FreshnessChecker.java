@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.Map;
 
 /// Checks that a linearizable read of numbers that only grow has all that any client was told
-/// before the read began. A read that has less is a `stale-read`.
+/// before the read began. A read that has less is a `stale-read`, and one that has more than any
+/// client has sent is a `phantom`.
 ///
 /// Calls:
 ///
@@ -33,12 +34,19 @@ public final class FreshnessChecker implements Checker {
     public CheckerVerdict check(RunHistory history) {
         var findings = new Findings(name());
         Map<Long, Floor> floors = new HashMap<>();
+        Map<Long, Long> sent = new HashMap<>();
         Map<Long, Begun> open = new HashMap<>();
         for (var event : history.events()) {
             if (event.process() == Event.NEMESIS) {
                 continue;
             }
             if (!event.isCompletion()) {
+                if (event.function().equals("write")) {
+                    sent.merge(
+                            EventValues.number(event.value(), 0),
+                            EventValues.number(event.value(), 1),
+                            Math::max);
+                }
                 open.put(event.process(), new Begun(event.index(), Map.copyOf(floors)));
                 continue;
             }
@@ -53,7 +61,14 @@ public final class FreshnessChecker implements Checker {
             }
             judge(begun, event, findings);
             for (int row = 0; row < EventValues.list(value, 1).size(); row++) {
-                raise(floors, row, EventValues.number(value, 1, row), event);
+                long n = EventValues.number(value, 1, row);
+                if (n > sent.getOrDefault((long) row, 0L)) {
+                    findings.add(
+                            "phantom",
+                            "no client has written %d to row %d".formatted(n, row),
+                            List.of(event.index()));
+                }
+                raise(floors, row, n, event);
             }
         }
         return findings.verdict();
@@ -66,10 +81,15 @@ public final class FreshnessChecker implements Checker {
     private static void judge(Begun begun, Event read, Findings findings) {
         var session = EventValues.text(read.value(), 0);
         findings.count(session + " reads", 1);
+        int rows = EventValues.list(read.value(), 1).size();
+        if (begun.floors().keySet().stream().anyMatch(row -> row >= rows)) {
+            findings.add(
+                    "lost-write", "a read has only %d rows".formatted(rows), List.of(read.index()));
+        }
         if (session.equals(LOCAL)) {
             return;
         }
-        for (int row = 0; row < EventValues.list(read.value(), 1).size(); row++) {
+        for (int row = 0; row < rows; row++) {
             long n = EventValues.number(read.value(), 1, row);
             var floor = begun.floors().get((long) row);
             if (floor != null && n < floor.n()) {

@@ -50,6 +50,9 @@ public final class LogicalStreamChecker implements Checker {
         var tables = GroupWrites.answered(history, "table");
         pass.end(tables);
         var verdict = pass.findings.verdict();
+        if (verdict.isValid() && pass.received.isEmpty()) {
+            return CheckerVerdict.unknown(name(), "no transaction was received", verdict.counts());
+        }
         return tables.isEmpty() && verdict.isValid()
                 ? CheckerVerdict.unknown(name(), "the table was not read", verdict.counts())
                 : verdict;

@@ -61,7 +61,11 @@ public final class ProgressChecker implements Checker {
                 "longest wait in ms", waits.isEmpty() ? 0 : waits.getFirst().nanos() / 1_000_000);
         reportLongWaits(waits, timeline, findings);
         timeline.rounds().forEach(round -> judgeRest(round, writes, timeline, findings));
-        return findings.verdict();
+        var verdict = findings.verdict();
+        return verdict.isValid() && timeline.hasMostlyStalled()
+                ? CheckerVerdict.unknown(
+                        name(), "the suite stood still for most of the run", verdict.counts())
+                : verdict;
     }
 
     private static String client(Op op) {

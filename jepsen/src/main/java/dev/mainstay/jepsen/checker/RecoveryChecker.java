@@ -11,17 +11,18 @@ import org.jspecify.annotations.Nullable;
 /// Checks that some write is acknowledged soon after the last fault has ended, which shows that a
 /// majority has formed again.
 ///
-/// The time limit is generous, because all nodes may share a small machine. Single members may take
+/// [ProgressChecker] has a tighter limit, but needs a workload of its own. Single members may take
 /// longer, since they may have to fetch a checkpoint; the fault schedule waits for them. The check
 /// is one pass over all workloads, on one thread.
 public final class RecoveryChecker implements Consumer<Event> {
 
-    private static final Duration MAJORITY = Duration.ofSeconds(60);
+    private static final Duration MAJORITY = Duration.ofSeconds(15);
     // The time limit after all nodes were down, because each must start and replay its log.
-    private static final Duration ALL_STARTED = Duration.ofMinutes(4);
+    private static final Duration ALL_STARTED = Duration.ofSeconds(60);
 
-    // The SQL writes, whose acknowledgements carry no revision.
-    private static final Set<String> SQL = Set.of("transfer", "txn", "change", "rewrite", "touch");
+    // The writes over SQL in the workloads whose names do not say so.
+    private static final Set<String> SQL =
+            Set.of("transfer", "change", ProgressChecker.OWN_ROW, ProgressChecker.SHARED_ROW);
     // Fewer attempted writes than this prove nothing, because the suite itself may have stalled.
     private static final int WRITES_MIN = 20;
 
@@ -65,7 +66,10 @@ public final class RecoveryChecker implements Consumer<Event> {
     }
 
     private static boolean isStored(Event event) {
-        return event.about().revision() > 0 || SQL.contains(event.function());
+        // An acknowledgement over SQL carries no revision.
+        return event.about().revision() > 0
+                || event.workload().startsWith("sql-")
+                || SQL.contains(event.function());
     }
 
     private void judge() {

@@ -63,10 +63,13 @@ final class LogicalWorkload implements Workload {
     public void finish(WorkloadTarget site) throws InterruptedException {
         var scope = new WorkloadScope(site, name());
         var tables = GroupTables.of(site, name());
-        GroupWriter.settle(scope, tables, transactions);
-        try (var link = SqlLink.toNode(site, 0, "ha.read_mode=strict");
-                var last = Objects.requireNonNull(consumer)) {
-            last.readUpTo(SqlLink.insist(() -> Optional.of(link.run(tables::read))).lsn());
+        // A consumer that has no slot yet gets the first turn's transactions in its copy.
+        for (var turn = 0; turn < 2; turn++) {
+            GroupWriter.settle(scope, tables, transactions);
+            try (var link = SqlLink.toNode(site, 0, "ha.read_mode=strict");
+                    var last = Objects.requireNonNull(consumer)) {
+                last.readUpTo(SqlLink.insist(() -> Optional.of(link.run(tables::read))).lsn());
+            }
         }
         var client = scope.client();
         for (var node = 0; node < site.nodes(); node++) {

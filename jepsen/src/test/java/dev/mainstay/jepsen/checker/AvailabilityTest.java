@@ -11,7 +11,7 @@ class AvailabilityTest {
 
     private static final CallMetadata STRICT = CallMetadata.node("n1").withMode("strict");
 
-    private final Availability checker = new Availability(30, 10, Duration.ofSeconds(60));
+    private final Availability checker = new Availability(30, 100, Duration.ofSeconds(60));
 
     private static Script calls(int ok, int failed, OpFailure.Kind kind) {
         var script = new Script();
@@ -35,7 +35,7 @@ class AvailabilityTest {
 
     @Test
     void theStoresOwnNo_isAnAnswer() {
-        var verdict = checker.check(calls(0, 100, OpFailure.Kind.PRECONDITION).history());
+        var verdict = checker.check(calls(1, 100, OpFailure.Kind.PRECONDITION).history());
 
         assertThat(verdict.isValid()).isTrue();
     }
@@ -102,5 +102,19 @@ class AvailabilityTest {
         assertThat(checker.check(away.at(70_000).call("read", null).history()).isValid()).isTrue();
         assertThat(checker.check(other.at(70_000).call("read", null).history()).isValid())
                 .isFalse();
+    }
+
+    @Test
+    void aFunctionThatIsAlwaysRefused_provesNothing() {
+        var verdict = checker.check(calls(0, 100, OpFailure.Kind.CONFLICT).history());
+
+        assertThat(verdict.anomalies()).extracting(Anomaly::name).containsExactly("always-refused");
+    }
+
+    @Test
+    void aNodeWithoutAFault_owesAHundredReadsAMinute() {
+        var script = calls(99, 200, OpFailure.Kind.TIMEOUT).at(70_000).call("read", null);
+
+        assertThat(Availability.ofReaders().check(script.history()).isValid()).isFalse();
     }
 }

@@ -100,4 +100,10 @@ class BankCheckerTest {
         assertThat(names(ledger(script.ok(1, FIRST, 0).ok(2, other, 0), FIRST, other)))
                 .containsExactly("lost-update");
     }
+
+    @Test
+    void aVersionThatNoTransferHasMade_isTorn() {
+        assertThat(names(ledger(new Script().call("transfer", SECOND), SECOND)))
+                .containsExactly("torn-transfer");
+    }
 }

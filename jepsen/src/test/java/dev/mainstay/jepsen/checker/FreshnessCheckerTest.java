@@ -23,7 +23,7 @@ class FreshnessCheckerTest {
     @Test
     void aRead_mayLackAConcurrentWrite_andOneWithAnUnknownOutcome() {
         var concurrent = new Script().invoke(2, "read", null).invoke(1, "write", WRITE);
-        concurrent.ok(1, WRITE, 0).ok(2, List.of("leader", List.of(9L, 6L)), 0);
+        concurrent.ok(1, WRITE, 0).ok(2, List.of("leader", List.of(0L, 6L)), 0);
         var unknown = new Script().invoke(1, "write", WRITE).info(1);
 
         assertThat(anomalies(concurrent)).isEmpty();
@@ -38,8 +38,21 @@ class FreshnessCheckerTest {
         assertThat(anomalies(read(script, "follower", 6))).containsExactly("stale-read");
     }
 
+    @Test
+    void aNumberThatNobodyWrote_isAPhantom() {
+        assertThat(anomalies(read(new Script().call("write", WRITE), "leader", 1006)))
+                .containsExactly("phantom");
+    }
+
+    @Test
+    void aMissingRow_isLost() {
+        var script = new Script().call("write", WRITE).call("read", List.of("leader", List.of(0L)));
+
+        assertThat(anomalies(script)).containsExactly("lost-write");
+    }
+
     private static Script read(Script script, String session, long inRow1) {
-        return script.invoke(2, "read", null).ok(2, List.of(session, List.of(9L, inRow1)), 0);
+        return script.invoke(2, "read", null).ok(2, List.of(session, List.of(0L, inRow1)), 0);
     }
 
     private static List<String> anomalies(Script script) {

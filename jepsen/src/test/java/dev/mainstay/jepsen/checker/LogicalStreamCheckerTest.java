@@ -173,4 +173,11 @@ class LogicalStreamCheckerTest {
     void withoutTheFinalTable_nothingIsProven() {
         assertThat(receive(10, FIRST).anomalies()).containsExactly("unknown");
     }
+
+    @Test
+    void aCopyWithoutAStream_provesNothing() {
+        committed().script.call("copy", TABLE);
+
+        assertThat(anomalies(TABLE)).containsExactly("unknown");
+    }
 }

@@ -81,6 +81,11 @@ class ProgressCheckerTest {
         assertThat(names(waiting(3, 10, 22).stall(12, 15))).containsExactly("long-wait");
     }
 
+    @Test
+    void stalls_cannotExcuseMostOfARun() {
+        assertThat(names(waiting(3, 5, 45).stall(5, 45))).containsExactly("unknown");
+    }
+
     private static TimedHistory outage() {
         return new TimedHistory().ok(0, OWN_ROW, 5, 30).ok(1, OWN_ROW, 5, 30).ok(2, OWN_ROW, 5, 30);
     }

@@ -28,7 +28,7 @@ class RecoveryCheckerTest {
 
     /// Nodes that were all down have more time.
     @ParameterizedTest(name = "{0}: {1} ms are soon, {2} ms are not")
-    @CsvSource({"kill/leader, 59000, 61000", "power/all, 100000, 250000"})
+    @CsvSource({"kill/leader, 14000, 16000", "power/all, 59000, 61000"})
     void aWriteSoonAfterTheLastFault_isARecovery(String fault, int soon, int late) {
         assertThat(names(silentFor(fault, 30, soon).ok(99, 1L, 7))).isEmpty();
         assertThat(names(silentFor(fault, 30, late).ok(99, 1L, 7)))

@@ -269,4 +269,9 @@ class WatchCheckerTest {
                                         e -> Script.withValue(e, other.value()))))
                 .contains("duplicate-event");
     }
+
+    @Test
+    void twoWritesAtOneRevision_areFound() {
+        assertThat(names(written(written(), 7, put("c", 4)))).contains("wrong-revision");
+    }
 }

@@ -31,6 +31,8 @@ class MutantsTest {
                         "checkpoint-names-wrong-index",
                         "non-deterministic-apply",
                         "stale-version-cache",
+                        "lock-table-ignores-holder",
+                        "decoder-skips-deletes",
                         "leader-ignores-old-lease",
                         "commit-ignores-lease-holder");
     }
