@@ -6,8 +6,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -45,13 +43,15 @@ final class FinalChecks {
 
     void checkApplication(Shop shop) throws SQLException {
         var primary = sites.shop();
-        compare("the invariants hold", List.of(), primary.run(Database.script("invariants.sql")));
-        compare(
+        timeline.compare(
+                "the invariants hold", List.of(), primary.run(Database.script("invariants.sql")));
+        timeline.compare(
                 "the balances are the acknowledged ones",
                 shop.balances(),
                 primary.run("SELECT tenant, id, balance FROM account"));
         var tokens = shop.orders().stream().map(order -> order.token().toString()).toList();
-        compare(
+        timeline.judge("the shop has taken orders", !tokens.isEmpty(), tokens.size() + " orders");
+        timeline.compare(
                 "the orders are the acknowledged ones",
                 tokens,
                 primary.run("SELECT token FROM orders"));
@@ -59,13 +59,14 @@ final class FinalChecks {
                 tokens.stream()
                         .flatMap(token -> Stream.of(token + " placed", token + " shipped"))
                         .toList();
-        compare("the outbox has delivered the orders' events", events, shop.deliveredEvents());
+        timeline.compare(
+                "the outbox has delivered the orders' events", events, shop.deliveredEvents());
         subscriber.awaitMigration(END);
-        compare(
+        timeline.compare(
                 "the subscriber has each event once",
                 events,
                 subscriber.shop().run("SELECT event FROM outbox"));
-        compare(
+        timeline.compare(
                 "no index is invalid",
                 List.of(),
                 primary.run("SELECT indexrelid::regclass FROM pg_index WHERE NOT indisvalid"));
@@ -74,7 +75,7 @@ final class FinalChecks {
     /// @param unpacked the package that restores the archive
     void checkCopies(Path unpacked) throws SQLException, IOException {
         var digests = digests(sites.shop());
-        compare("the subscriber equals the primary", digests, digests(subscriber.shop()));
+        timeline.compare("the subscriber equals the primary", digests, digests(subscriber.shop()));
         for (var host : sites.all()) {
             checkNode(host.name(), host, digests);
         }
@@ -101,7 +102,7 @@ final class FinalChecks {
                 Sites.PATIENCE,
                 () -> copy.peek(query).equals("1"),
                 () -> copy.peek(query));
-        compare(name + " equals the primary", digests, digests(copy));
+        timeline.compare(name + " equals the primary", digests, digests(copy));
         var checked = copy.peek(CHECK_INDEXES);
         timeline.judge(
                 "the indexes of %s are sound".formatted(name),
@@ -127,7 +128,7 @@ final class FinalChecks {
         for (var host : sites.all()) {
             complaints.addAll(Journals.STRICT.complaints(host.name(), host.journal()));
         }
-        compare("no node logs an error of its own", List.of(), complaints);
+        timeline.compare("no node logs an error of its own", List.of(), complaints);
         var failures = timeline.failures();
         var unexplained =
                 failures.stream().filter(failure -> timeline.cause(failure).isEmpty()).toList();
@@ -138,28 +139,5 @@ final class FinalChecks {
                         ? "%,d errors".formatted(failures.size())
                         : "%,d have none, such as %s"
                                 .formatted(unexplained.size(), unexplained.getFirst()));
-    }
-
-    /// Judges whether both have the same rows equally often, in any order.
-    private void compare(String name, Collection<String> expected, Collection<String> found) {
-        var surplus = new HashMap<String, Integer>();
-        found.forEach(row -> surplus.merge(row, 1, Integer::sum));
-        expected.forEach(row -> surplus.merge(row, -1, Integer::sum));
-        var differences =
-                surplus.entrySet().stream()
-                        .filter(row -> row.getValue() != 0)
-                        .map(row -> (row.getValue() > 0 ? "has " : "lacks ") + row.getKey())
-                        .toList();
-        timeline.judge(
-                name,
-                differences.isEmpty(),
-                differences.isEmpty()
-                        ? (expected.isEmpty()
-                                ? "no exception"
-                                : "%,d compared".formatted(expected.size()))
-                        : "%,d differences: %s"
-                                .formatted(
-                                        differences.size(),
-                                        differences.stream().limit(6).toList()));
     }
 }

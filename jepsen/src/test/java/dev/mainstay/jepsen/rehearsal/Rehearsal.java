@@ -135,7 +135,7 @@ final class Rehearsal {
         try {
             timeline.step(
                     "pause each node for a heap histogram",
-                    Timeline.Effect.DISTURBS_NODES,
+                    Timeline.Effect.PAUSES_NODES,
                     () -> holdings.addAll(usage.holdings(file)));
         } finally {
             maintaining.release();

@@ -3,7 +3,9 @@ package dev.mainstay.jepsen.rehearsal;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -30,6 +32,8 @@ final class Timeline {
         LOCKS_TABLES(Set.of("40P01")),
         /// A driver that connects meanwhile may ask each node just when it does not lead.
         MOVES_LEADER(Set.of("08001")),
+        /// A short pause can cost the leadership, but breaks no connection.
+        PAUSES_NODES(Set.of("40001", "57P03", "25006", "08007", "08001")),
         DISTURBS_NODES(RETRIED);
 
         // The set is immutable.
@@ -135,6 +139,29 @@ final class Timeline {
     synchronized void judge(String name, boolean holds, String evidence) {
         verdicts.add(new Verdict(name, holds, evidence));
         say("%s %s: %s".formatted(holds ? "holds  " : "BROKEN ", name, evidence));
+    }
+
+    /// Judges whether both have the same rows equally often, in any order.
+    void compare(String name, Collection<String> expected, Collection<String> found) {
+        var surplus = new HashMap<String, Integer>();
+        found.forEach(row -> surplus.merge(row, 1, Integer::sum));
+        expected.forEach(row -> surplus.merge(row, -1, Integer::sum));
+        var differences =
+                surplus.entrySet().stream()
+                        .filter(row -> row.getValue() != 0)
+                        .map(row -> (row.getValue() > 0 ? "has " : "lacks ") + row.getKey())
+                        .toList();
+        judge(
+                name,
+                differences.isEmpty(),
+                differences.isEmpty()
+                        ? (expected.isEmpty()
+                                ? "no exception"
+                                : "%,d compared".formatted(expected.size()))
+                        : "%,d differences: %s"
+                                .formatted(
+                                        differences.size(),
+                                        differences.stream().limit(6).toList()));
     }
 
     /// Returns the cause of an error. The answer is final once all steps have ended.

@@ -27,8 +27,8 @@ final class Usage {
     private static final double RESIDENT_MIB_MAX = 1024 * 1.15;
     // The index of the Raft log may still be filling: it takes about 16 MiB at `log.kept_entries`.
     private static final double OBJECTS_GROWTH_MIB_MAX = 16;
-    // Ratis caches the open segment of its log and up to two closed ones, and drops them whole.
-    private static final double ARRAYS_GROWTH_MIB_MAX = 3 * SEGMENT_MIB + 12;
+    // The limit for objects and byte arrays together. Ratis caches up to three segments of its log.
+    private static final double HEAP_GROWTH_MIB_MAX = 24;
     private static final int FILES_GROWTH_MAX = 100;
     private static final Pattern LIVE_BYTES = Pattern.compile("(?m)^Total +\\d+ +(\\d+)");
     private static final Pattern ARRAY_BYTES = Pattern.compile("(?m)^ *\\d+: +\\d+ +(\\d+) +\\[B ");
@@ -42,7 +42,16 @@ final class Usage {
     /// @param objectsMib all but the byte arrays
     /// @param arraysMib the byte arrays, less the row cache, which grows with the data up to its
     ///   limit
-    record Holdings(double objectsMib, double arraysMib, int files) {}
+    record Holdings(double objectsMib, double arraysMib, int files) {
+
+        boolean isLevelWith(Holdings earlier) {
+            var objects = objectsMib - earlier.objectsMib;
+            var arrays = arraysMib - earlier.arraysMib;
+            return objects <= OBJECTS_GROWTH_MIB_MAX
+                    && Math.max(0, objects) + arrays <= HEAP_GROWTH_MIB_MAX
+                    && files - earlier.files <= FILES_GROWTH_MAX;
+        }
+    }
 
     private final Sites sites;
     private final Timeline timeline;
@@ -117,9 +126,7 @@ final class Usage {
         for (var node = 0; node < before.size(); node++) {
             var first = before.get(node);
             var last = after.get(node);
-            isLevel &= last.objectsMib() - first.objectsMib() <= OBJECTS_GROWTH_MIB_MAX;
-            isLevel &= last.arraysMib() - first.arraysMib() <= ARRAYS_GROWTH_MIB_MAX;
-            isLevel &= last.files() - first.files() <= FILES_GROWTH_MAX;
+            isLevel &= last.isLevelWith(first);
             evidence.add(
                     "n%d: objects %.0f to %.0f MiB, arrays %.0f to %.0f MiB, files %d to %d"
                             .formatted(

@@ -1,0 +1,64 @@
+package dev.mainstay.jepsen.rehearsal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.sql.SQLException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Plants wrong results in the checks of a [Rehearsal].
+class RehearsalVerdictsTest {
+
+    private final Timeline timeline = new Timeline();
+
+    @Test
+    void aLeak_isFound_inObjectsInArraysAndInBoth() {
+        var before = new Usage.Holdings(50, 20, 100);
+
+        assertThat(new Usage.Holdings(55, 32, 100).isLevelWith(before)).isTrue();
+        assertThat(
+                        List.of(
+                                new Usage.Holdings(67, 20, 100),
+                                new Usage.Holdings(50, 45, 100),
+                                new Usage.Holdings(65, 43, 100),
+                                new Usage.Holdings(50, 20, 201)))
+                .noneMatch(after -> after.isLevelWith(before));
+    }
+
+    @Test
+    void aLostOrRepeatedRow_isFound() {
+        var rows = List.of("a", "b");
+        timeline.compare("another order", rows, List.of("b", "a"));
+        timeline.compare("a planted loss", rows, List.of("a"));
+        timeline.compare("a planted repetition", rows, List.of("a", "b", "b"));
+
+        assertThat(timeline.verdicts())
+                .map(Timeline.Verdict::holds)
+                .containsExactly(true, false, false);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "DISTURBS_NODES, 08006, true",
+        "DISTURBS_NODES, XX000, false",
+        "PAUSES_NODES, 08006, false",
+        "MOVES_LEADER, 40001, false"
+    })
+    void aStep_explainsOnlyItsOwnErrors(Timeline.Effect effect, String state, boolean isExplained)
+            throws Exception {
+        timeline.step(
+                "a step",
+                effect,
+                () ->
+                        timeline.failed(
+                                "a request",
+                                new SQLException("planted", state),
+                                timeline.now(),
+                                ""));
+
+        assertThat(timeline.cause(timeline.failures().getFirst()).isPresent())
+                .isEqualTo(isExplained);
+    }
+}
