@@ -10,7 +10,8 @@ import java.util.regex.Pattern;
 /// A page of the manual, parsed into the steps that a reader would take.
 ///
 /// - A `console` block has a command after each prompt, continued by a backslash. The command must
-///   print the lines below it, in this order. `…` matches any text.
+///   print the lines below it, in this order. `…` matches any text. [ShownOutput] says which
+///   further lines it may print.
 /// - An `sh` block has a command on each line.
 /// - An `sql` block is run by `psql`, and must succeed.
 /// - A block after `<!-- file: NAME -->` is saved as that file.

@@ -15,10 +15,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The shell of a reader who follows the manual: one bash process in a temporary folder, so that
@@ -120,29 +118,8 @@ final class ReaderShell implements AutoCloseable {
     }
 
     private boolean isAsShown(RunCommand step, Result result) {
-        var printed = result.output().lines().map(ReaderShell::withoutPadding).iterator();
-        for (var line : step.shown()) {
-            var pattern =
-                    Arrays.stream(withoutPadding(localize(step.host(), line)).split("…", -1))
-                            .map(Pattern::quote)
-                            .collect(Collectors.joining(".*"));
-            boolean isFound = false;
-            while (!isFound && printed.hasNext()) {
-                isFound = printed.next().matches(pattern);
-            }
-            if (!isFound) {
-                return false;
-            }
-        }
-        return step.fails() == (result.exit() != 0);
-    }
-
-    /// Removes what depends on the width of a table's columns.
-    private static String withoutPadding(String line) {
-        return line.strip()
-                .replaceAll(" +", " ")
-                .replaceAll(" ?\\| ?", "|")
-                .replaceAll("--+", "--");
+        var shown = step.shown().stream().map(line -> localize(step.host(), line)).toList();
+        return ShownOutput.matches(new RunCommand(step.host(), step.command(), shown), result);
     }
 
     private String localize(String host, String text) {
