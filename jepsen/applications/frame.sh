@@ -62,6 +62,14 @@ dumped() {
     sed -E "s/\(('[^']*'::character varying)\)::text/\1/g; s/\((ARRAY\[[^]]*::character varying\])\)::text\[\]/\1/g" | sort
 }
 
+# Rows that every dump leaves out show only in these counts.
+row_counts() {
+  as_superuser -d "$1" <<'END'
+select format('select %L, count(*) from only %I.%I', tablename, schemaname, tablename) from pg_tables
+where schemaname !~ '^(pg_.*|information_schema|ha)$' order by 1 \gexec
+END
+}
+
 as_superuser -c "create role $PGUSER login password '$PGPASSWORD'" \
   -c "create database $PGDATABASE owner $PGUSER" -c "create database ${PGDATABASE}_copy"
 shows "^$version\." sql -c 'show server_version'
@@ -71,4 +79,9 @@ shows "^$version\." sql -c 'show server_version'
 stop_serving
 
 pg_dump -U postgres | as_superuser -d "${PGDATABASE}_copy" >/dev/null
-diff <(dumped "$PGDATABASE") <(dumped "${PGDATABASE}_copy")
+# Through files, because a failure within <(...) would leave two equal, empty texts.
+for database in "$PGDATABASE" "${PGDATABASE}_copy"; do
+  dumped "$database" >"$database.compared"
+  row_counts "$database" >>"$database.compared"
+done
+diff "$PGDATABASE.compared" "${PGDATABASE}_copy.compared"

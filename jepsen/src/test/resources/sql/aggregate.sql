@@ -26,7 +26,7 @@ select g, b, count(*), grouping(g), grouping(g, b) from m group by rollup (g, b)
 select g, b, sum(i) from m group by cube (g, b) order by g, b, 3;
 select g, b, sum(i) from m group by grouping sets ((g), (b), ()) order by g, b, 3;
 select g, sum(i) from m group by grouping sets ((), ()) , g order by g, 2;
-select g, sum(i) from m group by distinct rollup (g), rollup (g) order by g;
+select g, sum(i) from m group by distinct rollup (g), rollup (g) order by g, 2;
 select i % 2 as odd, count(*) from m group by odd order by odd;
 select count(*) from m group by g, g;
 select g, i from m group by g;

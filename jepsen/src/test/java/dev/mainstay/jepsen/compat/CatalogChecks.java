@@ -20,6 +20,16 @@ final class CatalogChecks {
     private static final Pattern DUMPED_BY =
             Pattern.compile("(?m)^(-- Dumped from|.(un)?restrict ).*$");
 
+    /// What PostgreSQL dumps of `dump.sql`, and what we dump with the same meaning.
+    private static final Map<String, String> OWN_WORDING =
+            Map.of(
+                    ", toast.autovacuum_enabled=off",
+                    "",
+                    "f(a, c, ordinality)",
+                    "f(a, c, d, ordinality)",
+                    "GROUP BY DISTINCT account.secret;",
+                    "GROUP BY account.secret;");
+
     private final int postgres;
     private final int mainstay;
 
@@ -66,6 +76,23 @@ final class CatalogChecks {
         }
     }
 
+    /// Compares the dumps of both servers' schemas. A restore cannot show what the first dump
+    /// lacks.
+    List<String> compareSchemas() throws IOException {
+        var found = new ArrayList<String>();
+        var program = List.of("pg_dump", "--schema-only", "--schema=public");
+        var expected = run(program, postgres, "postgres", "", found);
+        for (var wording : OWN_WORDING.entrySet()) {
+            expected = expected.replace(wording.getKey(), wording.getValue());
+        }
+        compare(
+                "beside that of PostgreSQL",
+                expected,
+                run(program, mainstay, "postgres", "", found),
+                found);
+        return found;
+    }
+
     /// Restores Mainstay's dump into a new database of PostgreSQL, and into Mainstay after emptying
     /// it. Both must dump the same again.
     List<String> dumpAndRestore() throws IOException {
@@ -76,10 +103,10 @@ final class CatalogChecks {
             note(found, "create database", client.run("create database restored"));
         }
         restore(dump, postgres, "restored", found);
-        compare("PostgreSQL", dump, dump(postgres, "restored", found), found);
+        compare("restored into PostgreSQL", dump, dump(postgres, "restored", found), found);
         empty(found);
         restore(dump, mainstay, "postgres", found);
-        compare("Mainstay", dump, dump(mainstay, "postgres", found), found);
+        compare("restored into Mainstay", dump, dump(mainstay, "postgres", found), found);
         return found;
     }
 
@@ -132,13 +159,13 @@ final class CatalogChecks {
         return ran.out();
     }
 
-    private static void compare(String server, String first, String second, List<String> found) {
+    static void compare(String when, String first, String second, List<String> found) {
         var before = DUMPED_BY.matcher(first).replaceAll("").lines().toList();
         var after = DUMPED_BY.matcher(second).replaceAll("").lines().toList();
         if (!before.equals(after)) {
             found.add(
-                    "restored into %s, the dump lost %s and got %s"
-                            .formatted(server, without(before, after), without(after, before)));
+                    "%s, the dump lost %s and got %s"
+                            .formatted(when, without(before, after), without(after, before)));
         }
     }
 

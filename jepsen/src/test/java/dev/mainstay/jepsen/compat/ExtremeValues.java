@@ -140,8 +140,12 @@ final class ExtremeValues {
           for r in select * from literals order by id loop
             begin v := r.literal::"%1$s";
             exception when data_exception or syntax_error_or_access_rule_violation
-              or program_limit_exceeded or internal_error or invalid_schema_name
+              or program_limit_exceeded or invalid_schema_name
               or feature_not_supported then continue;
+            when internal_error then
+              -- PostgreSQL 15 has no other SQLSTATE for a wrong hstore.
+              if '%1$s' = 'hstore' then continue; end if;
+              raise;
             end;
             insert into "t_%1$s" values (r.id, v, %2$s);
           end loop;

@@ -107,6 +107,11 @@ class JetcdTest {
         }
 
         assertThat(List.copyOf(live)).isEqualTo(history(first.getRevision()));
+        // The history comes from a watch too, and could have the same fault.
+        assertThat(live).doesNotHaveDuplicates();
+        assertThat(live.stream().map(event -> event.replaceAll("^PUT | at .*", "")))
+                .containsSubsequence(
+                        acknowledged.entrySet().stream().map(Object::toString).toList());
     }
 
     @Test

@@ -26,11 +26,11 @@ final class Normal {
                     rule("(?m)^\\{\"level\".*\\n", ""),
                     rule(
                             "\"(cluster_id|member_id|raft_term|raftTerm|raftIndex|raftAppliedIndex"
-                                + "|leader|dbSize|dbSizeInUse|totalKey|totalSize|hash|ttl)\":\\d+",
+                                    + "|leader|dbSize|dbSizeInUse|totalKey|totalSize|hash)\":\\d+",
                             "\"$1\":<n>"),
                     rule(
                             "\"(ClusterID|MemberID|RaftTerm|RaftIndex|RaftAppliedIndex|Leader"
-                                    + "|DBSize|DBSizeInUse|Hash|TTL)\" : \\d+",
+                                    + "|DBSize|DBSizeInUse|Hash)\" : \\d+",
                             "\"$1\" : <n>"),
                     rule("\"(ID|id)\":\\d+", "\"$1\":<id>"),
                     rule("\"(ID|MemberID)\" : \\d+", "\"$1\" : <id>"),
@@ -42,7 +42,8 @@ final class Normal {
                     rule("(?<=<address>, )\\d+", "<n>"),
                     rule("(true|false), \\d+, \\d+, \\d+", "$1, <n>, <n>, <n>"),
                     rule("took = [0-9.]+[mµn]?s", "took <time>"),
-                    rule("remaining\\(\\d+s\\)", "remaining(<time>)"),
+                    // The script's leases of 600 s are at most a few minutes old.
+                    rule("(remaining\\(|\"ttl\":|\"TTL\" : )([45]\\d\\d|600)(?!\\d)", "$1<time>"),
                     rule("\\b\\d+(\\.\\d+)? [kMG]?B\\b", "<size>"),
                     rule("\"version\":\"3\\.[0-9.]+\"", "\"version\":\"<version>\""),
                     rule("\"Version\" : \"3\\.[0-9.]+\"", "\"Version\" : \"<version>\""),

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Only what may differ is taken out of an answer.
 class NormalTest {
@@ -61,5 +63,14 @@ class NormalTest {
     void anIdIsRecognised_alsoWithoutItsLeadingZeros() {
         assertThat(normal.of("member 8e9e05c52164694d", false)).isEqualTo("member <id>");
         assertThat(normal.of("member 9e05c52164694d", false)).isEqualTo("member <id>");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"remaining(%ds)", "\"ttl\":%d", "\"TTL\" : %d"})
+    void theRemainingTimeOfALease_mayDifferOnlyALittle(String form) {
+        assertThat(normal.of(form.formatted(599), false))
+                .isEqualTo(normal.of(form.formatted(580), false))
+                .isNotEqualTo(normal.of(form.formatted(0), false))
+                .isNotEqualTo(normal.of(form.formatted(599_000), false));
     }
 }

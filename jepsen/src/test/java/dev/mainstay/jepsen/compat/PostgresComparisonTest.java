@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /// Does a client see a difference between PostgreSQL and Mainstay? Each file of `resources/sql`
 /// runs on both: same columns, types, rows, tags, errors.
 ///
-/// What differs on purpose stands in `accepted.txt`, each with its reason.
+/// What differs on purpose stands in `accepted.txt`, each with its reason and our answer.
 ///
 /// With `-Dsql.port=N` a server that runs already is compared, with `-Dsql.files=join,json` some
 /// files only.
@@ -66,7 +66,7 @@ class PostgresComparisonTest {
     private static List<String> differences(int expected, int tested, Predicate<String> isChecked)
             throws IOException {
         var found = new ArrayList<String>();
-        var accepted = Files.readAllLines(FILES.resolve("accepted.txt"));
+        var accepted = new AcceptedAnswers(Files.readAllLines(FILES.resolve("accepted.txt")));
         int count = 0;
         for (var file : files()) {
             var statements = SqlScript.statements(file);
@@ -80,26 +80,31 @@ class PostgresComparisonTest {
                 // Plans, and with them the order of rows, must not depend on the time.
                 other.run("alter system set autovacuum = off");
                 for (var statement : statements) {
-                    var left = shown(statement, one.run(statement));
+                    var left = accepted.expected(statement, shown(statement, one.run(statement)));
                     var right = shown(statement, other.run(statement));
-                    if (!left.equals(right) && !accepted.contains(statement)) {
+                    if (!left.equals(right)) {
                         found.add(
-                                "%n%s: %s%n--- PostgreSQL%n%s--- Mainstay%n%s"
+                                "%n%s: %s%n--- expected%n%s--- Mainstay%n%s"
                                         .formatted(file.getFileName(), statement, left, right));
                     }
                 }
                 if (isChecked.test(file.getFileName().toString())) {
                     var checks = new CatalogChecks(expected, tested);
+
                     other.run("rollback");
                     other.run("reset session authorization");
                     checks.selectAll(other).forEach(fault -> found.add(file + ": " + fault));
                     other.run("discard all");
+                    if (file.endsWith("dump.sql")) {
+                        found.addAll(checks.compareSchemas());
+                    }
                     checks.dumpAndRestore().forEach(fault -> found.add(file + ": " + fault));
                 }
             }
         }
         Files.writeString(Path.of("target", "sql-differences.txt"), String.join("\n", found));
         System.out.printf("%d statements, %d differ%n", count, found.size());
+        assertThat(count).as("compared statements").isPositive();
         return found;
     }
 
@@ -116,7 +121,7 @@ class PostgresComparisonTest {
         }
     }
 
-    private static String shown(String statement, SqlClient.Answer answer) {
+    static String shown(String statement, SqlClient.Answer answer) {
         var text = new StringBuilder();
         answer.notices().forEach(notice -> text.append("notice ").append(notice).append('\n'));
         if (!answer.error().isEmpty()) {
