@@ -11,29 +11,44 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 
 /// Do concurrent sessions get only outcomes that PostgreSQL could give? `jepsen/DESIGN.md` explains
 /// the method and lists the system properties, which all begin with `schedules.`.
 @Tag("blackbox")
 @Tag("schedules")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ConcurrentSchedulesTest {
     /// A switchover takes as long as several schedules, so it is the rarest placement.
     private static final String PLACEMENTS =
             "leader,leader,leader,follower,follower,follower,switchover";
 
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
-    private boolean areThresholdsTiny;
-    private boolean areRegressionsChecked = true;
+    private SqlNodes postgres;
 
+    @BeforeAll
+    void startPostgres() throws IOException {
+        postgres = postgres();
+    }
+
+    /// Closes all but PostgreSQL, so that one cluster runs at a time.
     @AfterEach
+    void closeCluster() throws Exception {
+        while (!resources.element().equals(postgres)) {
+            resources.pop().close();
+        }
+    }
+
+    @AfterAll
     void closeResources() throws Exception {
         while (!resources.isEmpty()) {
             resources.pop().close();
@@ -42,47 +57,63 @@ class ConcurrentSchedulesTest {
 
     @Test
     void fixedSeeds_giveOnlyOutcomesOfPostgres() throws IOException {
-        search(1, 16, 10);
+        search(mainstay(false), 1, 16, "regressions.txt");
+    }
+
+    @Test
+    void tinyThresholds_changeNoOutcome() throws IOException {
+        search(mainstay(true), 101, 8);
+    }
+
+    @Test
+    @Tag("long")
+    @Tag("release")
+    void releaseSeeds_giveOnlyOutcomesOfPostgres() throws IOException {
+        search(mainstay(false), 1001, 200, "differences.txt", "found.txt");
+    }
+
+    @Test
+    @Tag("long")
+    @Tag("release")
+    void tinyThresholds_changeNoOutcome_ofReleaseSeeds() throws IOException {
+        search(mainstay(true), 2001, 60, "regressions.txt");
     }
 
     @Test
     @Tag("long")
     void randomSeeds_giveOnlyOutcomesOfPostgres() throws IOException {
-        search(ThreadLocalRandom.current().nextLong(1L << 40), Integer.MAX_VALUE, 900);
-    }
-
-    @Test
-    void tinyThresholds_changeNoOutcome() throws IOException {
-        areThresholdsTiny = true;
-        areRegressionsChecked = false;
-        search(101, 8, 5);
+        search(mainstay(false), ThreadLocalRandom.current().nextLong(1L << 40), 3000);
     }
 
     @Test
     @Tag("long")
     void tinyThresholds_changeNoOutcome_ofRandomSeeds() throws IOException {
-        areThresholdsTiny = true;
-        search(ThreadLocalRandom.current().nextLong(1L << 40), Integer.MAX_VALUE, 450);
+        search(mainstay(true), ThreadLocalRandom.current().nextLong(1L << 40), 1000);
     }
 
-    private void search(long defaultSeed, int defaultCount, int defaultSeconds) throws IOException {
+    private void search(SqlNodes mainstay, long seed, int count, String... files)
+            throws IOException {
         var shrinkTime = Duration.ofSeconds(Integer.getInteger("schedules.shrink", 60));
-        var search = new ScheduleSearch(postgres(), mainstay(), shrinkTime);
-        var file = System.getProperty("schedules.file");
-        if (file == null) {
-            if (areRegressionsChecked) {
-                checkFile(search, StatementGrammar.FOLDER.resolve("regressions.txt"));
+        var written = new ScheduleSearch(postgres, mainstay, shrinkTime);
+        var generated = new ScheduleSearch(postgres, mainstay, shrinkTime);
+        var chosen = System.getProperty("schedules.file");
+        if (chosen == null) {
+            for (var file : files) {
+                checkFile(written, StatementGrammar.FOLDER.resolve(file));
             }
             checkSeeds(
-                    search,
-                    Long.getLong("schedules.seed", defaultSeed),
-                    Integer.getInteger("schedules.count", defaultCount),
-                    Duration.ofSeconds(Integer.getInteger("schedules.seconds", defaultSeconds)));
+                    generated,
+                    Long.getLong("schedules.seed", seed),
+                    Integer.getInteger("schedules.count", count));
         } else {
-            checkFile(search, Path.of(file));
+            checkFile(written, Path.of(chosen));
         }
-        System.out.println("verdicts: " + search.counts());
-        assertThat(search.reports()).isEmpty();
+        assertThat(written.reports()).isEmpty();
+        assertThat(generated.reports()).isEmpty();
+        // The limits are shares of the usual mix of topics.
+        if (System.getProperty("schedules.topics") == null) {
+            assertThat(generated.counts().tooFrequent()).as("%s", generated.counts()).isEmpty();
+        }
     }
 
     private static void checkFile(ScheduleSearch search, Path file) throws IOException {
@@ -94,7 +125,7 @@ class ConcurrentSchedulesTest {
         }
     }
 
-    private static void checkSeeds(ScheduleSearch search, long first, int count, Duration duration)
+    private static void checkSeeds(ScheduleSearch search, long first, int count)
             throws IOException {
         var grammar = new StatementGrammar();
         var wanted = System.getProperty("schedules.topics", ".*");
@@ -103,13 +134,11 @@ class ConcurrentSchedulesTest {
                 listed("schedules.placements", PLACEMENTS)
                         .map(name -> Placement.valueOf(name.toUpperCase(Locale.ROOT)))
                         .toList();
-        long deadline = System.nanoTime() + duration.toNanos();
-        long seed = first;
-        for (; seed - first < count && System.nanoTime() - deadline < 0; seed++) {
+        for (long seed = first; seed < first + count; seed++) {
             search.check(
                     "seed " + seed, ScheduleGenerator.generate(grammar, topics, seed, placements));
         }
-        System.out.printf("seeds %d to %d%n", first, seed - 1);
+        System.out.printf("seeds %d to %d: %s%n", first, first + count - 1, search.counts());
     }
 
     private SqlNodes postgres() throws IOException {
@@ -117,10 +146,10 @@ class ConcurrentSchedulesTest {
             return running("schedules.postgres");
         }
         var server = closedLater(PostgresServers.start(0, "fsync=off"));
-        return closedLater(new SqlNodes(List.of(server.port(0)), "postgres"));
+        return closedLater(SqlNodes.ofOwnPostgres(server.port(0)));
     }
 
-    private SqlNodes mainstay() throws IOException {
+    private SqlNodes mainstay(boolean areThresholdsTiny) throws IOException {
         if (System.getProperty("schedules.mainstay") != null) {
             return running("schedules.mainstay");
         }

@@ -7,23 +7,17 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/// Compares schedules, counts the verdicts, and confirms, shrinks and prints the findings.
+/// Compares schedules, counts the verdicts, and shrinks and prints the findings.
 final class ScheduleSearch {
-    /// How many other timings are tried for one finding at each pace.
-    private static final int MAX_TIMINGS = 10;
-
     private final SqlNodes postgres;
     private final SqlNodes mainstay;
     private final Duration shrinkTime;
-    private final Map<String, Integer> counts = new TreeMap<>();
+    private final VerdictCounts counts = new VerdictCounts();
     private final Set<String> reportedKinds = new HashSet<>();
     private final List<String> reports = new ArrayList<>();
 
@@ -38,56 +32,40 @@ final class ScheduleSearch {
         return List.copyOf(reports);
     }
 
-    Map<String, Integer> counts() {
-        return new TreeMap<>(counts);
+    VerdictCounts counts() {
+        return counts;
     }
 
     void check(String title, SqlSchedule schedule) throws IOException {
-        var verdict = compare(schedule, Pace.QUICK, StepTiming.LOCKSTEP);
-        if (verdict instanceof Finding first && first.involvesWait()) {
-            verdict = confirm(schedule, first);
-            if (verdict instanceof Accepted reason) {
-                System.out.printf("%s: %s on a second look: %s%n", title, reason, summary(first));
-            }
-        }
+        var verdict = compare(schedule);
+        counts.add(verdict);
         if (verdict instanceof Finding finding && reportedKinds.add(summary(finding))) {
             report(title, schedule, finding);
+        } else if (!verdict.equals(new Accepted(Set.of()))) {
+            System.out.printf(
+                    "%s: %s%n", title, verdict instanceof Finding again ? summary(again) : verdict);
         }
-        counts.merge(
-                verdict instanceof Accepted reason ? reason.name() : "FINDING", 1, Integer::sum);
     }
 
-    private ScheduleVerdict confirm(SqlSchedule schedule, Finding quick) throws IOException {
-        if (agreesInOtherTiming(schedule, quick, Pace.QUICK)) {
-            return Accepted.OTHER_TIMING;
-        }
-        var verdict = compare(schedule, Pace.CAREFUL, StepTiming.LOCKSTEP);
-        return verdict instanceof Finding careful
-                        && agreesInOtherTiming(schedule, careful, Pace.CAREFUL)
-                ? Accepted.OTHER_TIMING
-                : verdict;
-    }
-
-    /// Delays one step, then two, and so on, the latest first. Only steps that both servers stop
-    /// are delayed, so a needless wait of Mainstay remains a finding.
-    private boolean agreesInOtherTiming(SqlSchedule schedule, Finding finding, Pace pace)
-            throws IOException {
-        var timings = new ArrayList<>(List.of(new StepTiming(Set.of(), finding.steps())));
-        var stopped = new LinkedHashSet<>(finding.stoppedSteps().reversed());
-        for (int i = 0; i < timings.size() && i <= MAX_TIMINGS; i++) {
-            var timing = timings.get(i);
-            if (i > 0) {
-                if (!(compare(schedule, pace, timing) instanceof Finding next)) {
-                    return true;
-                }
-                stopped.addAll(next.stoppedSteps().reversed());
+    /// Judges a first run. Mainstay gets a second run only if PostgreSQL has reproduced all answers
+    /// of the first, and nothing but a wait is unexplained.
+    ScheduleVerdict judge(RecordedRun first) throws IOException {
+        var verdict = ScheduleComparison.judge(postgres, first);
+        if (verdict instanceof Finding finding
+                && first.hasWaits()
+                && ScheduleComparison.judgeAnswers(postgres, first) instanceof Accepted answers) {
+            if (!answers.differences().contains(AcceptedDifference.TRANSIENT_WAIT)) {
+                // PostgreSQL's own races have taken another course this time.
+                return answers;
             }
-            stopped.stream()
-                    .map(timing::delaying)
-                    .filter(longer -> !timings.contains(longer))
-                    .forEachOrdered(timings::add);
+            verdict =
+                    ScheduleComparison.judge(postgres, RecordedRun.on(mainstay, first.schedule()));
+            if (verdict instanceof Accepted) {
+                System.out.println("A second run did not have this wait:\n" + finding.transcript());
+                return answers;
+            }
         }
-        return false;
+        return verdict;
     }
 
     /// Findings that agree in this are taken for the same fault, and only the first is printed.
@@ -127,9 +105,7 @@ final class ScheduleSearch {
     }
 
     private Optional<Finding> findingOfKind(String kind, SqlSchedule schedule) throws IOException {
-        return compare(schedule, Pace.QUICK, StepTiming.LOCKSTEP) instanceof Finding finding
-                        && finding.kind().equals(kind)
-                        && !agreesInOtherTiming(schedule, finding, Pace.QUICK)
+        return compare(schedule) instanceof Finding finding && finding.kind().equals(kind)
                 ? Optional.of(finding)
                 : Optional.empty();
     }
@@ -163,10 +139,9 @@ final class ScheduleSearch {
                 schedule.nodes(), schedule.steps().stream().filter(unwanted.negate()).toList());
     }
 
-    private ScheduleVerdict compare(SqlSchedule schedule, Pace pace, StepTiming timing)
-            throws IOException {
+    private ScheduleVerdict compare(SqlSchedule schedule) throws IOException {
         try {
-            return ScheduleComparison.compare(postgres, mainstay, schedule, pace, timing);
+            return judge(RecordedRun.on(mainstay, schedule));
         } catch (IOException | RuntimeException e) {
             throw new IOException("%s, in or just before%n%s".formatted(e, schedule), e);
         }

@@ -60,6 +60,7 @@ final class SqlNodes implements AutoCloseable {
     private final List<WireSession> monitors = new ArrayList<>();
     private final String setup = Files.readString(StatementGrammar.FOLDER.resolve("setup.sql"));
     private final String rows = Files.readString(StatementGrammar.FOLDER.resolve("rows.sql"));
+    private boolean isOwnPostgres;
     private int leader;
     private int refills;
 
@@ -72,6 +73,18 @@ final class SqlNodes implements AutoCloseable {
         for (int port : ports) {
             monitors.add(new WireSession(port, database, OPTIONS));
         }
+    }
+
+    /// Connects to a PostgreSQL that the test has started, and whose backends it may therefore
+    /// pause.
+    static SqlNodes ofOwnPostgres(int port) throws IOException {
+        var nodes = new SqlNodes(List.of(port), "postgres");
+        nodes.isOwnPostgres = true;
+        return nodes;
+    }
+
+    boolean isOwnPostgres() {
+        return isOwnPostgres;
     }
 
     /// Restores the tables, once the sessions of the previous schedule have released their locks.

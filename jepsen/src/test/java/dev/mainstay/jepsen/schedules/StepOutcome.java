@@ -31,9 +31,14 @@ record StepOutcome(String status, List<String> rows, String message) {
         return status.equals(ERROR + sqlState);
     }
 
-    /// Returns whether a function, a type or a schema does not exist.
-    boolean isMissingObject() {
-        return isError("42883") || isError("42704") || isError("3F000");
+    /// Returns whether the step hangs, has lost its connection, or has met an internal error.
+    boolean isFailureOfServer() {
+        return equals(HANGS) || isError("08006") || status.startsWith(ERROR + "XX");
+    }
+
+    /// Returns whether the step waits for a lock, or is the victim of a deadlock.
+    boolean isBlocked() {
+        return isWaiting() || isError("40P01");
     }
 
     boolean isQueryResult() {
