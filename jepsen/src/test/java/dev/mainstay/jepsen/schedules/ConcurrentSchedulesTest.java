@@ -6,7 +6,6 @@ import dev.mainstay.jepsen.cluster.MainstayCluster;
 import dev.mainstay.jepsen.cluster.PostgresServers;
 import dev.mainstay.jepsen.schedules.ScheduleGenerator.Placement;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -117,11 +116,8 @@ class ConcurrentSchedulesTest {
     }
 
     private static void checkFile(ScheduleSearch search, Path file) throws IOException {
-        for (var report : Files.readString(file).split("(?m)^== ", -1)) {
-            var titleAndSteps = report.split("\n", 2);
-            if (titleAndSteps.length > 1 && titleAndSteps[1].startsWith("nodes ")) {
-                search.check(titleAndSteps[0], SqlSchedule.parse(titleAndSteps[1]));
-            }
+        for (var entry : SqlSchedule.readTexts(file).entrySet()) {
+            search.check(entry.getKey(), SqlSchedule.parse(entry.getValue()));
         }
     }
 

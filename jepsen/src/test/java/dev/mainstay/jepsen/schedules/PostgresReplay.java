@@ -130,21 +130,20 @@ final class PostgresReplay {
         var differing = new LinkedHashMap<RecordedStep, StepOutcome>();
         for (var step : run.activeIn(round)) {
             var expected = Objects.requireNonNull(outcomes.get(step.session()));
-            var agrees =
-                    step.waitsIn(round)
-                            ? expected.isWaiting()
-                            : expected.agreesWith(step.answer())
-                                    || latest(Kind.FAIL, step).isPresent()
-                                    || (latest(Kind.CONFIRMED, step).isPresent()
-                                            && expected.isQueryResult());
-            if (!agrees) {
-                differing.put(step, expected);
-            }
-        }
-        return differing;
-    }
+            if (!(step.waitsIn(round) ? expected.isWaiting() : confirms(expected, step))) {
+differing.put(step, expected);
+}}
+return differing;
+}
 
-    private Mismatch mismatchOfSteps(
+private boolean confirms(StepOutcome expected, RecordedStep step) {
+if (latest(Kind.FAIL, step).isPresent()) {
+return expected.isError() || expected.status().equals("ROLLBACK");
+}
+return expected.agreesWith(step.answer()) || (latest(Kind.CONFIRMED, step).isPresent() && expected.isQueryResult());
+}
+
+private Mismatch mismatchOfSteps(
             int round, Map<RecordedStep, StepOutcome> differing, ScheduleSessions sessions)
             throws IOException {
         var alternatives = new ReplayAlternatives(run, adjustments, round);

@@ -1,7 +1,12 @@
 package dev.mainstay.jepsen.schedules;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -25,6 +30,18 @@ record SqlSchedule(List<Integer> nodes, List<ScheduleStep> steps) {
                         .skip(1)
                         .map(line -> ScheduleStep.of(line.charAt(0), line.substring(2)))
                         .toList());
+    }
+
+    /// Reads the schedules of a file by their titles, which follow `==`.
+    static Map<String, String> readTexts(Path file) throws IOException {
+        var texts = new LinkedHashMap<String, String>();
+        for (var section : Files.readString(file).split("(?m)^== ", -1)) {
+            var titleAndText = section.split("\n", 2);
+            if (titleAndText.length > 1 && titleAndText[1].startsWith("nodes ")) {
+                texts.put(titleAndText[0], titleAndText[1]);
+            }
+        }
+        return texts;
     }
 
     List<Character> sessions() {
