@@ -78,10 +78,13 @@ record DifferenceRules(
     }
 
     private void explainWait(RecordedStep step, StepOutcome expected) {
-        if (expected.isError() && !expected.isError("40P01") && !expected.isRefusedLock()) {
-            alternatives.delay(step, step.end(), WAIT_BEFORE_ERROR);
-        }
         for (char blocker : step.blockersIn(round)) {
+            if (expected.status().matches("ERROR (23...|40001)")
+                    && run.transactionOf(run.latestOf(blocker, round))
+                            .stepsUpTo(round)
+                            .anyMatch(held -> shareName(TABLES, step, held))) {
+                alternatives.delay(step, step.end(), WAIT_BEFORE_ERROR);
+            }
             int until =
                     IntStream.rangeClosed(round, step.end())
                             .filter(later -> !step.blockersIn(later).contains(blocker))

@@ -131,19 +131,21 @@ final class PostgresReplay {
         for (var step : run.activeIn(round)) {
             var expected = Objects.requireNonNull(outcomes.get(step.session()));
             if (!(step.waitsIn(round) ? expected.isWaiting() : confirms(expected, step))) {
-differing.put(step, expected);
-}}
-return differing;
-}
+                differing.put(step, expected);
+            }
+        }
+        return differing;
+    }
 
-private boolean confirms(StepOutcome expected, RecordedStep step) {
-if (latest(Kind.FAIL, step).isPresent()) {
-return expected.isError() || expected.status().equals("ROLLBACK");
-}
-return expected.agreesWith(step.answer()) || (latest(Kind.CONFIRMED, step).isPresent() && expected.isQueryResult());
-}
+    private boolean confirms(StepOutcome expected, RecordedStep step) {
+        if (latest(Kind.FAIL, step).isPresent()) {
+            return expected.isError() || expected.status().equals("ROLLBACK");
+        }
+        return expected.agreesWith(step.answer())
+                || (latest(Kind.CONFIRMED, step).isPresent() && expected.isQueryResult());
+    }
 
-private Mismatch mismatchOfSteps(
+    private Mismatch mismatchOfSteps(
             int round, Map<RecordedStep, StepOutcome> differing, ScheduleSessions sessions)
             throws IOException {
         var alternatives = new ReplayAlternatives(run, adjustments, round);

@@ -161,13 +161,13 @@ class ScheduleComparisonTest {
             return;
         }
         // PostgreSQL's version and its own races decide whether a replay needs these two.
-var optional = Set.of(AcceptedDifference.OTHER_TIMING, AcceptedDifference.NO_WAIT_AS_IN_15);
-var verdict = ScheduleComparison.judge(reference, run);
-assertThat(verdict).as(title).isInstanceOf(Accepted.class);
-if (!optional.contains(differenceOf(title))) {
-assertThat(((Accepted) verdict).differences()).contains(differenceOf(title));
-}
-for (var wrongStep : written.wrongSteps()) {
+        var optional = Set.of(AcceptedDifference.OTHER_TIMING, AcceptedDifference.NO_WAIT_AS_IN_15);
+        var verdict = ScheduleComparison.judge(reference, run);
+        assertThat(verdict).as(title).isInstanceOf(Accepted.class);
+        if (!optional.contains(differenceOf(title))) {
+            assertThat(((Accepted) verdict).differences()).contains(differenceOf(title));
+        }
+        for (var wrongStep : written.wrongSteps()) {
             var steps = new ArrayList<>(run.steps());
             steps.set(wrongStep.start(), wrongStep);
             assertFinding(

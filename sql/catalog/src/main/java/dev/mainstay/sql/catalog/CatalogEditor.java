@@ -30,6 +30,7 @@ public final class CatalogEditor {
 
     private CatalogSnapshot view;
     private boolean isDatabaseLocked;
+    private boolean restartsAtNewerName;
 
     /// @param before the catalog as the statement found it, with its search path
     public CatalogEditor(
@@ -265,6 +266,12 @@ public final class CatalogEditor {
         return newest != null && newest.revision() != 0 && transaction.getCommitted(name) == null;
     }
 
+    /// Makes [#isTaken] throw [CatalogChangedException] for a name that is newer than the snapshot.
+    /// The transaction that took the name may also have changed what the statement has looked up.
+    public void restartAtNewerName() {
+        restartsAtNewerName = true;
+    }
+
     /// Returns whether a changed object would take a name that is in use.
     public boolean hasTakenName(CatalogObject changed) {
         var own = NameKeys.of(current(changed));
@@ -283,6 +290,9 @@ public final class CatalogEditor {
         var key = stored(name);
         transaction.keyLocks().lock(key, RowLockMode.UPDATE, LockWait.BLOCK);
         if (transaction.getNewest(key) != null) {
+            if (restartsAtNewerName && isTakenByOthers(key)) {
+                throw new CatalogChangedException();
+            }
             return true;
         }
         transaction.readSet().expectAbsent(key);

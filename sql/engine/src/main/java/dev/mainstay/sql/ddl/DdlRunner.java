@@ -27,7 +27,7 @@ public final class DdlRunner {
             DdlContext context, boolean runsQuery, ToLongFunction<DdlStatement> work) {
         var transaction = context.transaction();
         try {
-            return attempt(context, transaction.tables().isSnapshotReplaceable(), work);
+            return attempt(context, transaction.tables().isSnapshotReplaceable(), runsQuery, work);
         } catch (CatalogChangedException _) {
             if (runsQuery) {
                 throw StatementErrors.concurrentUpdate();
@@ -40,7 +40,7 @@ public final class DdlRunner {
                         .current()
                         .call(() -> {
                             takeSnapshot(transaction);
-                            return attempt(context, true, work);
+                            return attempt(context, true, runsQuery, work);
                         });
         transaction.nextCommand();
         return rows;
@@ -53,7 +53,10 @@ public final class DdlRunner {
 
     /// @param mayRestart whether to go on with a new snapshot after a [CatalogChangedException]
     private static long attempt(
-            DdlContext context, boolean mayRestart, ToLongFunction<DdlStatement> work) {
+            DdlContext context,
+            boolean mayRestart,
+            boolean runsQuery,
+            ToLongFunction<DdlStatement> work) {
         var transaction = context.transaction();
         int mark = transaction.savepoints().mark();
         var failedRebuilds = new HashMap<Integer, String>();
@@ -68,6 +71,10 @@ public final class DdlRunner {
             var editor =
                     new CatalogEditor(
                             context.transactions(), transaction, context.catalog(), before);
+            // A query that must keep its snapshot would get 40001 in place of "already exists".
+            if (mayRestart || !runsQuery) {
+                editor.restartAtNewerName();
+            }
             var ddl = new DdlStatement(context, editor);
             ddl.failedRebuilds.putAll(failedRebuilds);
             try {
