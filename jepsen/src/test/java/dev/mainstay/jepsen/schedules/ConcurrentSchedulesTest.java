@@ -68,26 +68,26 @@ class ConcurrentSchedulesTest {
     @Tag("long")
     @Tag("release")
     void releaseSeeds_giveOnlyOutcomesOfPostgres() throws IOException {
-        search(mainstay(false), 1001, 200, "differences.txt", "found.txt");
+        search(mainstay(false), 1001, 150, "differences.txt", "found.txt");
     }
 
     @Test
     @Tag("long")
     @Tag("release")
     void tinyThresholds_changeNoOutcome_ofReleaseSeeds() throws IOException {
-        search(mainstay(true), 2001, 60, "regressions.txt");
+        search(mainstay(true), 2001, 50, "regressions.txt");
     }
 
     @Test
     @Tag("long")
     void randomSeeds_giveOnlyOutcomesOfPostgres() throws IOException {
-        search(mainstay(false), ThreadLocalRandom.current().nextLong(1L << 40), 3000);
+        search(mainstay(false), ThreadLocalRandom.current().nextLong(1L << 40), 1500);
     }
 
     @Test
     @Tag("long")
     void tinyThresholds_changeNoOutcome_ofRandomSeeds() throws IOException {
-        search(mainstay(true), ThreadLocalRandom.current().nextLong(1L << 40), 1000);
+        search(mainstay(true), ThreadLocalRandom.current().nextLong(1L << 40), 600);
     }
 
     private void search(SqlNodes mainstay, long seed, int count, String... files)

@@ -111,7 +111,7 @@ record DifferenceRules(
         return step.step().hasFreeLockOrder() && step.waitsIn(round - 1);
     }
 
-    private static boolean sharesObject(RecordedStep one, RecordedStep other) {
+    private boolean sharesObject(RecordedStep one, RecordedStep other) {
         return one.matches(DDL)
                 && other.matches(DDL)
                 && (one.matches(OBJECT_DDL) || other.matches(OBJECT_DDL))
@@ -264,9 +264,13 @@ record DifferenceRules(
         }
     }
 
-    private static boolean shareName(List<String> groups, RecordedStep one, RecordedStep other) {
-        return groups.stream()
-                .map(names -> ".*\\b(" + names + ")\\b.*")
-                .anyMatch(names -> one.matches(names) && other.matches(names));
-    }
+    private boolean shareName(List<String> groups, RecordedStep one, RecordedStep other) {
+return groups.stream().map(names -> ".*\\b(" + names + ")\\b.*").anyMatch(names -> mentions(one, names) && mentions(other, names));
 }
+
+/// A step that reads from a cursor or a portal uses the names of the query behind it.
+private boolean mentions(RecordedStep step, String names) {
+return step.matches("(fetch|move|resume) .*")
+? run.transactionOf(step).stepsUpTo(step.start()).anyMatch(query -> query.matches("(declare|execute) " + names))
+: step.matches(names);
+}}

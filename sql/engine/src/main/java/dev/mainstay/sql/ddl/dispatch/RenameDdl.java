@@ -2,6 +2,7 @@ package dev.mainstay.sql.ddl.dispatch;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.function.IntSupplier;
 import dev.mainstay.sql.analyze.QualifiedName;
 import dev.mainstay.sql.analyze.TypeResolver;
 import dev.mainstay.sql.ast.ObjectStmt.AlterObjectSchemaStmt;
@@ -408,17 +409,19 @@ final class RenameDdl {
     }
 
     void run(AlterObjectSchemaStmt statement) {
-        int namespace = ddl.namespace(statement.newschema());
+        
         var object = statement.object();
         if (object != null && statement.objectType() == ObjectType.EXTENSION) {
-            new ExtensionMove(ddl, object.names().getLast(), namespace).run();
+            new ExtensionMove(ddl, object.names().getLast(), ddl.namespace(statement.newschema())).run();
             return;
         }
-        ddl.checkCreatable(namespace, "");
+        // As in PostgreSQL, the schema is looked up after the object.
+IntSupplier target = () -> targetSchema(statement);
         var written = object == null ? null : object.type();
         if (written != null) {
             var type = new TypeDdl(ddl).get(written.names());
             if (type != null) {
+int namespace = target.getAsInt();
                 ddl.permissions().checkCreate(namespace);
                 ddl.permissions().checkOwner(type);
                 new TypeDdl(ddl).checkFree(namespace, type.name());
@@ -427,24 +430,24 @@ final class RenameDdl {
                 texts.finish();
                 return;
             }
-            move(new DdlStatement.Resolved(composite(written), null), ObjectType.TYPE, namespace);
+            move(new DdlStatement.Resolved(composite(written), null), ObjectType.TYPE, target);
             return;
         }
         if (object != null && statement.objectType() == ObjectType.STATISTIC_EXT) {
-            new StatisticsDdl(ddl).setSchema(object.names(), namespace);
+            new StatisticsDdl(ddl).setSchema(object.names(), target);
             return;
         }
         if (object != null && statement.objectType() == ObjectType.COLLATION) {
-            new CollationDdl(ddl).setSchema(object.names(), namespace);
+            new CollationDdl(ddl).setSchema(object.names(), target);
             return;
         }
         if (object != null && TextSearchDdl.concerns(statement.objectType())) {
-            new TextSearchDdl(ddl).move(statement.objectType(), object.names(), namespace);
+            new TextSearchDdl(ddl).move(statement.objectType(), object.names(), target);
             return;
         }
 
         if (object != null && statement.objectType() == ObjectType.OPERATOR) {
-            new OperatorDdl(ddl).move(object, namespace);
+            new OperatorDdl(ddl).move(object, target);
             return;
         }
         boolean isRoutine =
@@ -453,7 +456,7 @@ final class RenameDdl {
                     default -> false;
                 };
         if (object != null && isRoutine) {
-            new AlterRoutine(ddl).move(statement.objectType(), object, namespace);
+            new AlterRoutine(ddl).move(statement.objectType(), object, target);
             return;
         }
         if (statement.relation() == null) {
@@ -462,18 +465,25 @@ final class RenameDdl {
         }
         var found = find(statement.relation(), statement.missingOk());
         if (found != null) {
-            move(found, statement.objectType(), namespace);
+            move(found, statement.objectType(), target);
         }
     }
 
-    private void move(DdlStatement.Resolved found, ObjectType type, int namespace) {
+    private int targetSchema(AlterObjectSchemaStmt statement) {
+int namespace = ddl.namespace(statement.newschema());
+ddl.checkCreatable(namespace, "");
+return namespace;
+}
+
+private void move(DdlStatement.Resolved found, ObjectType type, IntSupplier target) {
         var relation = found.relation();
         ddl.permissions().checkOwner(found);
         if (type != ObjectType.TABLE || found.index() != null) {
             RelationKinds.check(found, type);
         }
-        ddl.permissions().checkCreate(namespace);
         ddl.lock(relation, TableLockMode.ACCESS_EXCLUSIVE);
+int namespace = target.getAsInt();
+ddl.permissions().checkCreate(namespace);
         if (relation.namespace() == namespace) {
             return;
         }

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.ddl.routine;
 
+import java.util.function.IntSupplier;
 import dev.mainstay.sql.ast.ObjectStmt.ObjectWithArgs;
 import dev.mainstay.sql.ast.ObjectType;
 import dev.mainstay.sql.catalog.Routine;
@@ -25,8 +26,9 @@ public final class AlterRoutine {
         put(routine.withName(name));
     }
 
-    public void move(ObjectType type, ObjectWithArgs object, int namespace) {
+    public void move(ObjectType type, ObjectWithArgs object, IntSupplier target) {
         var routine = getOwned(type, object);
+int namespace = target.getAsInt();
         ddl.permissions().checkCreate(namespace);
         if (routine.namespace() != namespace) {
             ddl.locks.lockExclusively(routine);

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.ddl.routine;
 
+import java.util.function.IntSupplier;
 import dev.mainstay.sql.analyze.QualifiedName;
 import dev.mainstay.sql.analyze.SupportFunctions;
 import dev.mainstay.sql.analyze.TypeResolver;
@@ -238,8 +239,9 @@ public final class OperatorDdl {
         ddl.put(operator.with(operator.namespace(), owner));
     }
 
-    public void move(ObjectWithArgs object, int namespace) {
+    public void move(ObjectWithArgs object, IntSupplier target) {
         var operator = owned(object);
+int namespace = target.getAsInt();
         ddl.permissions().checkCreate(namespace);
         if (operator.namespace() == namespace) {
             return;

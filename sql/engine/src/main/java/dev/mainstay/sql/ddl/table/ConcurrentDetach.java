@@ -80,7 +80,7 @@ public final class ConcurrentDetach {
             throw SqlErrors.wrongState(
                     "cannot detach partitions concurrently when a default partition exists");
         }
-        var partition = new PartitionDdl(ddl).partition(parent, action.name());
+        var partition = new PartitionDdl(ddl).partition(parent, action);
         boolean isDetaching = partition.inheritance().isDetaching();
         if (action.concurrent()) {
             mark(parent, partition);

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.ddl.table;
 
 import dev.mainstay.sql.ast.TableRef.RangeVar;
+import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Constraint;
 import dev.mainstay.sql.catalog.InheritanceTree;
@@ -83,6 +84,9 @@ final class ParentLinks {
             throw SqlErrors.wrongObjectType("cannot change inheritance of a partition");
         }
         var parent = ddl.get(name).relation();
+        if (CatalogKeys.isUserDefined(parent.oid())) {
+            ddl.locks.lockShared(parent);
+        }
         if (!child.parents.removeIf(oid -> oid == parent.oid())) {
             throw SqlErrors.undefinedTable(
                     "relation \"%s\" is not a parent of relation \"%s\""

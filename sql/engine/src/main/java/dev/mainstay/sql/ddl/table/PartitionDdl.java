@@ -7,6 +7,7 @@ import dev.mainstay.sql.ast.DropBehavior;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.ast.TableStmt.IndexStmt;
 import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.Constraint;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.InheritanceTree;
@@ -146,11 +147,23 @@ public final class PartitionDdl {
         }
     }
 
-    /// Returns the partition that DETACH names.
-    Relation partition(Relation parent, RangeVar name) {
+    /// Returns the partition that DETACH names. Another table is refused only under its lock,
+    /// because running DDL may be about to give that table's name to a partition.
+    Relation partition(Relation parent, AlterTableCmd.DetachPartition action) {
         checkPartitioned(parent);
-        var table = ddl.get(name).relation();
+        if (!action.concurrent() && !action.isFinalize()) {
+            InheritanceTree.defaultPartition(ddl.view(), parent)
+                    .ifPresent(table -> ddl.lock(table, TableLockMode.ACCESS_EXCLUSIVE));
+        }
+        var table = ddl.get(action.name()).relation();
         if (!table.inheritance().parents().contains(parent.oid())) {
+            if (CatalogKeys.isUserDefined(table.oid())) {
+                ddl.locks.lockShared(
+                        table,
+                        action.concurrent()
+                                ? TableLockMode.SHARE_UPDATE_EXCLUSIVE
+                                : TableLockMode.ACCESS_EXCLUSIVE);
+            }
             throw SqlErrors.undefinedTable(
                     "relation \"%s\" is not a partition of relation \"%s\""
                             .formatted(table.name(), parent.name()));

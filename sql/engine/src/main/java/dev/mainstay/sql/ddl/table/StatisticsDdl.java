@@ -1,5 +1,6 @@
 package dev.mainstay.sql.ddl.table;
 
+import java.util.function.IntSupplier;
 import dev.mainstay.sql.analyze.DdlExpressionKind;
 import dev.mainstay.sql.analyze.QualifiedName;
 import dev.mainstay.sql.ast.ObjectStmt;
@@ -297,8 +298,9 @@ public final class StatisticsDdl {
         move(object.withName(name));
     }
 
-    public void setSchema(List<String> names, int namespace) {
+    public void setSchema(List<String> names, IntSupplier target) {
         var object = owned(names);
+int namespace = target.getAsInt();
         if (object.namespace() != namespace) {
             move(object.withNamespace(namespace));
         }

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.ddl.type;
 
+import java.util.function.IntSupplier;
 import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.ObjectStmt;
 import dev.mainstay.sql.ast.TypeName;
@@ -249,8 +250,9 @@ public final class CollationDdl {
         move(collation, collation.namespace(), name);
     }
 
-    public void setSchema(List<String> name, int namespace) {
+    public void setSchema(List<String> name, IntSupplier target) {
         var collation = changeable(name);
+int namespace = target.getAsInt();
         if (collation.namespace() != namespace) {
             move(collation, namespace, collation.name());
         }

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.ddl.type;
 
+import java.util.function.IntSupplier;
 import dev.mainstay.sql.analyze.QualifiedName;
 import dev.mainstay.sql.analyze.TextSearchLookup;
 import dev.mainstay.sql.ast.Constant;
@@ -206,8 +207,9 @@ public final class TextSearchDdl {
         place(object, object.namespace(), name);
     }
 
-    public void move(ObjectType type, List<String> names, int namespace) {
+    public void move(ObjectType type, List<String> names, IntSupplier target) {
         var object = owned(type, names);
+int namespace = target.getAsInt();
         if (namespace != object.namespace()) {
             place(object, namespace, object.name());
         }
