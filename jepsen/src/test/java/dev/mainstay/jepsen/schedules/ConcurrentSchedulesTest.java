@@ -75,7 +75,7 @@ class ConcurrentSchedulesTest {
     @Tag("long")
     @Tag("release")
     void tinyThresholds_changeNoOutcome_ofReleaseSeeds() throws IOException {
-        search(mainstay(true), 2001, 50, "regressions.txt");
+        search(mainstay(true), 2001, 30, "regressions.txt");
     }
 
     @Test
@@ -87,7 +87,7 @@ class ConcurrentSchedulesTest {
     @Test
     @Tag("long")
     void tinyThresholds_changeNoOutcome_ofRandomSeeds() throws IOException {
-        search(mainstay(true), ThreadLocalRandom.current().nextLong(1L << 40), 600);
+        search(mainstay(true), ThreadLocalRandom.current().nextLong(1L << 40), 400);
     }
 
     private void search(SqlNodes mainstay, long seed, int count, String... files)

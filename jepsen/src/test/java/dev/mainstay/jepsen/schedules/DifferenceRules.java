@@ -265,12 +265,17 @@ record DifferenceRules(
     }
 
     private boolean shareName(List<String> groups, RecordedStep one, RecordedStep other) {
-return groups.stream().map(names -> ".*\\b(" + names + ")\\b.*").anyMatch(names -> mentions(one, names) && mentions(other, names));
-}
+        return groups.stream()
+                .map(names -> ".*\\b(" + names + ")\\b.*")
+                .anyMatch(names -> mentions(one, names) && mentions(other, names));
+    }
 
-/// A step that reads from a cursor or a portal uses the names of the query behind it.
-private boolean mentions(RecordedStep step, String names) {
-return step.matches("(fetch|move|resume) .*")
-? run.transactionOf(step).stepsUpTo(step.start()).anyMatch(query -> query.matches("(declare|execute) " + names))
-: step.matches(names);
-}}
+    /// A step that reads from a cursor or a portal uses the names of the query behind it.
+    private boolean mentions(RecordedStep step, String names) {
+        return step.matches("(fetch|move|resume) .*")
+                ? run.transactionOf(step)
+                        .stepsUpTo(step.start())
+                        .anyMatch(query -> query.matches("(declare|execute) " + names))
+                : step.matches(names);
+    }
+}

@@ -2,7 +2,6 @@ package dev.mainstay.sql.ddl.dispatch;
 
 import static java.util.Objects.requireNonNull;
 
-import java.util.function.IntSupplier;
 import dev.mainstay.sql.analyze.QualifiedName;
 import dev.mainstay.sql.analyze.TypeResolver;
 import dev.mainstay.sql.ast.ObjectStmt.AlterObjectSchemaStmt;
@@ -52,6 +51,7 @@ import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// ALTER … RENAME and SET SCHEMA. Stored SQL that names the object is rewritten.
@@ -409,19 +409,20 @@ final class RenameDdl {
     }
 
     void run(AlterObjectSchemaStmt statement) {
-        
+
         var object = statement.object();
         if (object != null && statement.objectType() == ObjectType.EXTENSION) {
-            new ExtensionMove(ddl, object.names().getLast(), ddl.namespace(statement.newschema())).run();
+            new ExtensionMove(ddl, object.names().getLast(), ddl.namespace(statement.newschema()))
+                    .run();
             return;
         }
         // As in PostgreSQL, the schema is looked up after the object.
-IntSupplier target = () -> targetSchema(statement);
+        IntSupplier target = () -> targetSchema(statement);
         var written = object == null ? null : object.type();
         if (written != null) {
             var type = new TypeDdl(ddl).get(written.names());
             if (type != null) {
-int namespace = target.getAsInt();
+                int namespace = target.getAsInt();
                 ddl.permissions().checkCreate(namespace);
                 ddl.permissions().checkOwner(type);
                 new TypeDdl(ddl).checkFree(namespace, type.name());
@@ -470,20 +471,20 @@ int namespace = target.getAsInt();
     }
 
     private int targetSchema(AlterObjectSchemaStmt statement) {
-int namespace = ddl.namespace(statement.newschema());
-ddl.checkCreatable(namespace, "");
-return namespace;
-}
+        int namespace = ddl.namespace(statement.newschema());
+        ddl.checkCreatable(namespace, "");
+        return namespace;
+    }
 
-private void move(DdlStatement.Resolved found, ObjectType type, IntSupplier target) {
+    private void move(DdlStatement.Resolved found, ObjectType type, IntSupplier target) {
         var relation = found.relation();
         ddl.permissions().checkOwner(found);
         if (type != ObjectType.TABLE || found.index() != null) {
             RelationKinds.check(found, type);
         }
         ddl.lock(relation, TableLockMode.ACCESS_EXCLUSIVE);
-int namespace = target.getAsInt();
-ddl.permissions().checkCreate(namespace);
+        int namespace = target.getAsInt();
+        ddl.permissions().checkCreate(namespace);
         if (relation.namespace() == namespace) {
             return;
         }

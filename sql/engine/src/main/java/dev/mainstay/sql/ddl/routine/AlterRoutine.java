@@ -1,6 +1,5 @@
 package dev.mainstay.sql.ddl.routine;
 
-import java.util.function.IntSupplier;
 import dev.mainstay.sql.ast.ObjectStmt.ObjectWithArgs;
 import dev.mainstay.sql.ast.ObjectType;
 import dev.mainstay.sql.catalog.Routine;
@@ -9,6 +8,7 @@ import dev.mainstay.sql.ddl.RoutineNames;
 import dev.mainstay.sql.ddl.dependency.StoredSqlRewrite;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import java.util.function.IntSupplier;
 
 /// ALTER FUNCTION or PROCEDURE with RENAME, SET SCHEMA or OWNER TO.
 public final class AlterRoutine {
@@ -28,7 +28,7 @@ public final class AlterRoutine {
 
     public void move(ObjectType type, ObjectWithArgs object, IntSupplier target) {
         var routine = getOwned(type, object);
-int namespace = target.getAsInt();
+        int namespace = target.getAsInt();
         ddl.permissions().checkCreate(namespace);
         if (routine.namespace() != namespace) {
             ddl.locks.lockExclusively(routine);

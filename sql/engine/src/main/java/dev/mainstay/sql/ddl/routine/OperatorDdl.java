@@ -1,6 +1,5 @@
 package dev.mainstay.sql.ddl.routine;
 
-import java.util.function.IntSupplier;
 import dev.mainstay.sql.analyze.QualifiedName;
 import dev.mainstay.sql.analyze.SupportFunctions;
 import dev.mainstay.sql.analyze.TypeResolver;
@@ -28,6 +27,7 @@ import dev.mainstay.sql.type.Oids;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// CREATE and ALTER OPERATOR. PostgreSQL: `DefineOperator` and `OperatorCreate`.
@@ -241,7 +241,7 @@ public final class OperatorDdl {
 
     public void move(ObjectWithArgs object, IntSupplier target) {
         var operator = owned(object);
-int namespace = target.getAsInt();
+        int namespace = target.getAsInt();
         ddl.permissions().checkCreate(namespace);
         if (operator.namespace() == namespace) {
             return;

@@ -1,6 +1,5 @@
 package dev.mainstay.sql.ddl.table;
 
-import java.util.function.IntSupplier;
 import dev.mainstay.sql.analyze.DdlExpressionKind;
 import dev.mainstay.sql.analyze.QualifiedName;
 import dev.mainstay.sql.ast.ObjectStmt;
@@ -27,6 +26,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
+import java.util.function.IntSupplier;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -300,7 +300,7 @@ public final class StatisticsDdl {
 
     public void setSchema(List<String> names, IntSupplier target) {
         var object = owned(names);
-int namespace = target.getAsInt();
+        int namespace = target.getAsInt();
         if (object.namespace() != namespace) {
             move(object.withNamespace(namespace));
         }

@@ -1,6 +1,5 @@
 package dev.mainstay.sql.ddl.type;
 
-import java.util.function.IntSupplier;
 import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.ObjectStmt;
 import dev.mainstay.sql.ast.TypeName;
@@ -25,6 +24,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// CREATE and ALTER COLLATION, like PostgreSQL's `collationcmds.c`.
@@ -252,7 +252,7 @@ public final class CollationDdl {
 
     public void setSchema(List<String> name, IntSupplier target) {
         var collation = changeable(name);
-int namespace = target.getAsInt();
+        int namespace = target.getAsInt();
         if (collation.namespace() != namespace) {
             move(collation, namespace, collation.name());
         }

@@ -1,6 +1,5 @@
 package dev.mainstay.sql.ddl.type;
 
-import java.util.function.IntSupplier;
 import dev.mainstay.sql.analyze.QualifiedName;
 import dev.mainstay.sql.analyze.TextSearchLookup;
 import dev.mainstay.sql.ast.Constant;
@@ -30,6 +29,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Creates and changes text search configurations and dictionaries.
@@ -209,7 +209,7 @@ public final class TextSearchDdl {
 
     public void move(ObjectType type, List<String> names, IntSupplier target) {
         var object = owned(type, names);
-int namespace = target.getAsInt();
+        int namespace = target.getAsInt();
         if (namespace != object.namespace()) {
             place(object, namespace, object.name());
         }
