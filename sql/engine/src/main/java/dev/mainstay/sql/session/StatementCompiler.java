@@ -57,11 +57,12 @@ public final class StatementCompiler {
     public CompiledStatement compile(
             StatementSource source, List<Integer> types, @Nullable VariableResolver variables) {
         var planned = planned(source.statement());
-        while (planned != null) {
-            var compiled = tryToPlan(source, planned, types, variables);
-            if (compiled != null && lockTables(Objects.requireNonNull(compiled.prepared()))) {
-                return compiled;
-            }
+        if (planned != null) {
+            CompiledStatement compiled;
+            do {
+                compiled = tryToPlan(source, planned, types, variables);
+            } while (compiled == null || !lockTables(Objects.requireNonNull(compiled.prepared())));
+            return compiled;
         }
         var filling = TableFromQuery.query(source.statement());
         filling = filling == null ? CatalogUpdates.query(source.statement()) : filling;

@@ -255,14 +255,15 @@ public final class ObjectDependencies {
         var self = type(type.oid());
         inNamespace(self, type.namespace());
         add(type(type.array()), self, DependencyType.INTERNAL);
-        if (type.kind() == TypeKind.DOMAIN) {
-            onType(self, type.base());
-            onCollation(self, type.collation());
-            onCollation(type(type.array()), type.collation());
-        } else if (type.kind() == TypeKind.RANGE) {
-            onCollation(self, type.collation());
-        } else if (type.kind() == TypeKind.MULTIRANGE) {
-            add(self, type(type.base()), DependencyType.INTERNAL);
+        switch (type.kind()) {
+            case DOMAIN -> {
+                onType(self, type.base());
+                onCollation(self, type.collation());
+                onCollation(type(type.array()), type.collation());
+            }
+            case RANGE -> onCollation(self, type.collation());
+            case MULTIRANGE -> add(self, type(type.base()), DependencyType.INTERNAL);
+            default -> {}
         }
         for (var check : type.checks()) {
             add(

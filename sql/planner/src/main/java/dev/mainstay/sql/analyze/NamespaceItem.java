@@ -11,7 +11,7 @@ import java.util.List;
 ///   0
 /// @param columns the column behind each of the `names`
 /// @param isTableVisible whether `alias.column` finds the item
-/// @param areColumnsVisible whether an unqualified `column` finds it
+/// @param areColumnsVisible whether an unqualified column name finds the item
 /// @param isLateralOnly whether only LATERAL items may refer to it for now
 /// @param isLateralAllowed false if the join type forbids even that
 record NamespaceItem(

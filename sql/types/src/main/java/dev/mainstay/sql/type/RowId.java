@@ -94,7 +94,7 @@ public record RowId(Bytes key, long version) implements Comparable<RowId> {
                         ByteBuffer.wrap(stored).getLong());
     }
 
-    /// Returns the number of a `tid` that is no `ctid`.
+    /// Returns the number of a `tid` that is no row's ctid.
     ///
     /// @param use names what needs the number, for the error
     public static long number(Object tid, String use) {

@@ -34,14 +34,11 @@ final class ToJsonText {
     void append(@Nullable Object value, PgType declared, boolean hasLines) {
         ValueLimit.check(out.length() + (value instanceof String text ? (long) text.length() : 0));
         var type = call.baseType(declared);
-        if (value == null) {
-            out.append("null");
-        } else if (value instanceof PgArray array) {
-            array(array, 0, 0, hasLines);
-        } else if (value instanceof PgRecord row) {
-            row(row, hasLines);
-        } else {
-            scalar(value, type);
+        switch (value) {
+            case null -> out.append("null");
+            case PgArray array -> array(array, 0, 0, hasLines);
+            case PgRecord row -> row(row, hasLines);
+            default -> scalar(value, type);
         }
     }
 

@@ -132,7 +132,7 @@ public final class DatabaseOptions {
         return null;
     }
 
-    /// Refuses another order than the template's, whose indexes are copied. Only `template0` has
+    /// Refuses another order than the template's, whose indexes are copied. Only template0 has
     /// none.
     static void checkLocale(PgDatabase database, PgDatabase template) {
         if (template.name().equals("template0")

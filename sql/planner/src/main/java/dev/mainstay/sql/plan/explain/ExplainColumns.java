@@ -211,7 +211,7 @@ final class ExplainColumns {
                 : reference(right, column - left.width());
     }
 
-    /// Returns the unqualified name of a plain column, or else `columnN`.
+    /// Returns the unqualified name of a plain column, or else a name such as "column1".
     private String last(Plan plan, int column) {
         var text = column(plan, column);
         var name = text.substring(text.lastIndexOf('.') + 1);
