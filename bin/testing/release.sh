@@ -52,7 +52,7 @@ release_torture() {
   esac
 }
 
-release_kills() { check bench/killloop sql --kills 20 --switchovers 5 --stops 5 --seed 1; }
+release_kills() { check bench/killloop sql --kills 20 --switchovers 5 --stops 5 --median-millis 1500 --seed 1; }
 
 # The generators with fixed seeds, what searches have found, and the core of the other long tests.
 release_cases() { long_junit release -Darchive.seed=1 -Darchive.restores=5 -Darchive.faults=3; }

@@ -86,7 +86,7 @@ short_torture() {
   local seed bugs
   seed=$(turn)
   # These take longest to show, up to three minutes: they are left to the long form.
-  mapfile -t bugs < <(mutants | grep -vxE 'ack-before-quorum|lost-position-on-crash|checkpoint-names-wrong-index|commit-after-lost-predecessor')
+  mapfile -t bugs < <(mutants | grep -vxE 'ack-before-quorum|lost-position-on-crash|checkpoint-names-wrong-index|commit-after-lost-predecessor|decoder-skips-deletes')
   # A rolling restart, a replaced node and a node that is left behind can each take a minute more.
   # The black-box tests have these faults too. A lasting fault would fill the run, and the limits of
   # `progress` hold only on a machine that does nothing else: the gate has both.

@@ -7,6 +7,7 @@ import dev.mainstay.jepsen.cluster.ExternalCommand;
 import dev.mainstay.jepsen.cluster.KeyValues;
 import dev.mainstay.jepsen.cluster.KvCluster;
 import dev.mainstay.jepsen.cluster.MainstayCluster;
+import dev.mainstay.support.Needs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 /// Does etcdctl see a difference between etcd and Mainstay?
 @Tag("blackbox")
 @Tag("clients")
+@Needs("etcd")
 class EtcdctlComparisonTest {
 
     private static final int NODES = 3;

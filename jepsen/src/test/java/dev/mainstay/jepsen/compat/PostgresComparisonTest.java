@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.jepsen.cluster.MainstayCluster;
 import dev.mainstay.jepsen.cluster.PostgresServers;
+import dev.mainstay.support.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
 /// files only.
 @Tag("blackbox")
 @Tag("clients")
+@Needs("postgres")
 class PostgresComparisonTest {
 
     private static final Path FILES = Path.of("src", "test", "resources", "sql");

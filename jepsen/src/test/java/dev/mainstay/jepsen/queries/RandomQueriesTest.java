@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.mainstay.jepsen.cluster.MainstayCluster;
 import dev.mainstay.jepsen.cluster.PostgresServers;
 import dev.mainstay.jepsen.compat.SqlClient;
+import dev.mainstay.support.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Test;
 /// `target/plan-findings.sql`.
 @Tag("blackbox")
 @Tag("queries")
+@Needs("postgres")
 class RandomQueriesTest {
 
     private static final int MAX_FINDINGS = 40;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.mainstay.jepsen.cluster.MainstayCluster;
 import dev.mainstay.jepsen.cluster.PostgresServers;
 import dev.mainstay.jepsen.compat.SqlClient;
+import dev.mainstay.support.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
 /// The script of each finding is written to `target/stream-SEED.sql`.
 @Tag("blackbox")
 @Tag("streams")
+@Needs("postgres")
 class DecodedStreamsTest {
     private static final int FINDINGS_MAX = 10;
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.sql.session.Engine;
 import dev.mainstay.sql.session.Session;
+import dev.mainstay.sql.session.statement.Prepared;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.TransactionManager;
 import java.lang.reflect.InvocationHandler;
@@ -40,7 +41,7 @@ class RowSecurityTest {
                 (_, method, arguments) -> {
                     try {
                         var result = method.invoke(engine, arguments);
-                        if (result instanceof Engine.Prepared) {
+                        if (result instanceof Prepared) {
                             plans.add(result);
                         }
                         return result;

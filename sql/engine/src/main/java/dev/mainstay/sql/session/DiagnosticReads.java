@@ -3,7 +3,7 @@ package dev.mainstay.sql.session;
 import dev.mainstay.sql.ast.PreparableStmt.SelectStmt;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.session.Engine.Prepared;
+import dev.mainstay.sql.session.statement.Prepared;
 import dev.mainstay.sql.session.statement.StatementSource;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -2,6 +2,7 @@ package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.session.statement.CompiledStatement;
+import dev.mainstay.sql.session.statement.Prepared;
 import dev.mainstay.sql.txn.StatementSnapshot;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class OpenQuery implements Rows {
 
     private final SessionContext context;
-    private final Engine.Prepared plan;
+    private final Prepared plan;
     private final Rows rows;
     private final StatementSnapshot snapshot;
     private final QueryCatalog catalog;
@@ -31,7 +32,7 @@ public final class OpenQuery implements Rows {
     /// The value of [SessionEnv#events] after the last row.
     private int events;
 
-    private OpenQuery(SessionContext context, Engine.Prepared plan, boolean isWriting, Rows rows) {
+    private OpenQuery(SessionContext context, Prepared plan, boolean isWriting, Rows rows) {
         this.context = context;
         this.plan = plan;
         this.rows = rows;

@@ -5,6 +5,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.log.LogEntry;
 import dev.mainstay.sql.log.LogRecord;
 import dev.mainstay.sql.log.Secrets;
+import dev.mainstay.sql.session.statement.Prepared;
 import dev.mainstay.sql.setting.LogSettings;
 import dev.mainstay.sql.type.PgType;
 import java.util.LinkedHashMap;
@@ -34,7 +35,7 @@ public final class PlanLog {
 
     /// Returns the listener for a statement that starts, or null if its plan is not wanted.
     public Engine.@Nullable PlanListener listener(
-            String text, Engine.Prepared prepared, @Nullable Object[] values) {
+            String text, Prepared prepared, @Nullable Object[] values) {
         var settings = log.settings();
         if (settings.explainMinDuration < 0
                 || !log.isLogged()

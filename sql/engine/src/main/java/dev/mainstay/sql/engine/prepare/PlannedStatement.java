@@ -14,7 +14,7 @@ import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.TableUse;
 import dev.mainstay.sql.service.TableActivity;
-import dev.mainstay.sql.session.Engine.Prepared;
+import dev.mainstay.sql.session.statement.Prepared;
 import dev.mainstay.sql.session.statement.ResultColumn;
 import dev.mainstay.sql.session.statement.StatementSource;
 import dev.mainstay.sql.setting.SessionSettings;

@@ -22,6 +22,7 @@ import dev.mainstay.sql.session.SessionContext;
 import dev.mainstay.sql.session.TemporarySchema;
 import dev.mainstay.sql.session.statement.CommandTag;
 import dev.mainstay.sql.session.statement.CompiledStatement;
+import dev.mainstay.sql.session.statement.Prepared;
 import dev.mainstay.sql.session.statement.TableFromQuery;
 import dev.mainstay.sql.txn.ReadProof;
 import java.util.List;
@@ -216,7 +217,7 @@ public final class StatementDispatcher implements Dispatcher {
         return count;
     }
 
-    private static Engine.Prepared planOf(CompiledStatement compiled) {
+    private static Prepared planOf(CompiledStatement compiled) {
         var plan = compiled.prepared();
         if (plan == null) {
             throw new IllegalArgumentException("not planned");

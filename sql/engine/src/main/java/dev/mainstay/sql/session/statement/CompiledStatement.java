@@ -5,7 +5,6 @@ import dev.mainstay.sql.ast.PreparableStmt;
 import dev.mainstay.sql.ast.PreparableStmt.SelectStmt;
 import dev.mainstay.sql.ast.RawStmt;
 import dev.mainstay.sql.ast.Statement;
-import dev.mainstay.sql.session.Engine.Prepared;
 import dev.mainstay.sql.txn.ReadProof;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
