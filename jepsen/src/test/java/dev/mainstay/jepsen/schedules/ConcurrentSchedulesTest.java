@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.mainstay.jepsen.cluster.MainstayCluster;
 import dev.mainstay.jepsen.cluster.PostgresServers;
 import dev.mainstay.jepsen.schedules.ScheduleGenerator.Placement;
+import dev.mainstay.support.Needs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.TestInstance;
 @Tag("blackbox")
 @Tag("schedules")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Needs("postgres")
 class ConcurrentSchedulesTest {
     /// A switchover takes as long as several schedules, so it is the rarest placement.
     private static final String PLACEMENTS =

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.mainstay.jepsen.cluster.PostgresServers;
 import dev.mainstay.jepsen.schedules.ScheduleVerdict.Accepted;
 import dev.mainstay.jepsen.schedules.ScheduleVerdict.Finding;
+import dev.mainstay.support.Needs;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.TestInstance;
 @Tag("schedules")
 @Tag("blackbox")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Needs("postgres")
 class ScheduleComparisonTest {
     private static final String ONE_IF_WRONG =
             "case current_database() when 'wrong' then 1 else 2 end";

@@ -5,6 +5,7 @@ import dev.mainstay.sql.ast.PreparableStmt;
 import dev.mainstay.sql.ast.Statement;
 import dev.mainstay.sql.ast.TableRef;
 import dev.mainstay.sql.session.statement.CompiledStatement;
+import dev.mainstay.sql.session.statement.Prepared;
 import dev.mainstay.sql.session.statement.StatementSource;
 import dev.mainstay.sql.txn.ReadProof;
 import java.util.List;
@@ -75,7 +76,7 @@ public final class PostponedProof {
         return compiled.isPlanned() && applies(compiled.source().statement(), compiled.prepared());
     }
 
-    private boolean applies(Statement statement, Engine.@Nullable Prepared prepared) {
+    private boolean applies(Statement statement, @Nullable Prepared prepared) {
         return context.transaction().prefetch.isUseful()
                 && mayLockRows(statement)
                 && isRouted()
@@ -85,7 +86,7 @@ public final class PostponedProof {
     /// Begins a statement with an unproven snapshot. Returns false if the caller must begin it.
     ///
     /// @param prepared the statement's plan; null if it has none yet
-    boolean begin(Statement statement, Engine.@Nullable Prepared prepared) {
+    boolean begin(Statement statement, @Nullable Prepared prepared) {
         if (!isAllowed || !applies(statement, prepared)) {
             return false;
         }
