@@ -31,6 +31,8 @@ short_build() {
   passed=$((passed + 1))
   nice -n 19 mvn -B -ntp --fail-at-end test-compile >"$scratch/checks.log" 2>&1 &
   checks=$!
+  # The phase `test` has folders on its class path in place of jars, and would compile all again.
+  export MAVEN_OPTS="${MAVEN_OPTS:-} -Dmaven.compiler.useIncrementalCompilation=false"
 }
 
 # Waits for Spotless, Error Prone and NullAway.

@@ -15,7 +15,7 @@ class ForcedCollectionTest {
         var process =
                 new ProcessBuilder(
                                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                                "@../bin/jvm.options",
+                                "@../../bin/jvm.options",
                                 "-XX:TieredStopAtLevel=1",
                                 "-Xmx400m",
                                 "-XX:MaxNewSize=32m",
