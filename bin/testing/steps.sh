@@ -42,10 +42,11 @@ run_torture() {
 }
 
 # The number $1 chooses ha.read_leases: 1 is off, 2 leader, 3 all, and so on in turn. The clocks differ
-# by as much as leases tolerate.
+# by as much as leases tolerate, which takes a C compiler.
 run_torture_with_leases() {
-  local settings=(all off leader)
-  run_torture --set "ha.read_leases=${settings[$1 % 3]}" --latency 1 --clock-drift 25 "${@:2}"
+  local settings=(all off leader) drift=25
+  [ -z "$(bin/testing/tools missing cc)" ] || drift=0
+  run_torture --set "ha.read_leases=${settings[$1 % 3]}" --latency 1 --clock-drift $drift "${@:2}"
 }
 
 # The suite must say so itself, in five minutes, and end like a run that is not valid: either alone

@@ -15,6 +15,7 @@ import dev.mainstay.server.cli.remote.RemoteAdmin;
 import dev.mainstay.server.cli.start.ServerCommand;
 import dev.mainstay.server.config.ConfigLoader;
 import dev.mainstay.server.config.NodeConfig;
+import dev.mainstay.server.follow.MemberProbes;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
@@ -96,6 +97,7 @@ class JoiningTest {
                                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                         .addService(cluster)
                         .addService(admin)
+                        .addService(MemberProbes.service(7, new MemberId("n1", VOTER.getID())))
                         .build()
                         .start();
     }
