@@ -13,7 +13,7 @@ public final class MemberProbes {
     private MemberProbes() {}
 
     public static ServerServiceDefinition service(long cluster, MemberId self) {
-        var state = new SourceState(self, true, 1, self, Membership.NONE, Timelines.parse(""));
+        var state = new SourceState(self, true, 1, self, Membership.NONE, Timelines.NONE);
         var probe =
                 new Probe(
                         cluster,
