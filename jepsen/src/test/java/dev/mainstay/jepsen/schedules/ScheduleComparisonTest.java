@@ -135,6 +135,8 @@ class ScheduleComparisonTest {
     }
 
     @TestFactory
+    @Tag("long")
+    @Tag("release")
     Stream<DynamicTest> aPlantedAnswer_isAFinding() throws IOException {
         return writtenRuns().entrySet().stream()
                 .map(run ->
