@@ -3,11 +3,14 @@ package dev.mainstay.consensus;
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 
+import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.MemoryLayout;
 import java.lang.invoke.MethodHandle;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,25 +30,50 @@ public final class ThreadPriority {
     /// Keeps threads that this thread starts from inheriting its priority.
     private static final int SCHED_RESET_ON_FORK = 0x4000_0000;
 
+    private static final int PRIO_PROCESS = 0;
+    private static final int CALLING_THREAD = 0;
+
     /// The functions, which are linked at the first use.
     private static final class Libc {
         static final MethodHandle GET_POLICY = link("sched_getscheduler", JAVA_INT);
         static final MethodHandle SET_POLICY =
                 link("sched_setscheduler", JAVA_INT, JAVA_INT, ADDRESS);
-        static final MethodHandle NICE = link("nice", JAVA_INT);
+        static final MethodHandle GET_NICE = link("getpriority", JAVA_INT, JAVA_INT);
+        static final MethodHandle SET_NICE = link("setpriority", JAVA_INT, JAVA_INT, JAVA_INT);
     }
 
     private ThreadPriority() {}
 
     /// Raises the priority of the calling thread, a platform thread that calls this once.
     public static void tryRaise() {
+        tryRaise(CALLING_THREAD);
+    }
+
+    /// Raises the priority of the JVM's first compiler. Called once, when a node's process starts.
+    /// A node that is busy from its first second would otherwise interpret its code for minutes,
+    /// and stay busy for that very reason.
+    public static void tryRaiseCompiler() {
+        try (var threads = Files.newDirectoryStream(Path.of("/proc/self/task"))) {
+            for (var thread : threads) {
+                if (Files.readString(thread.resolve("comm")).startsWith("C1 Compiler")) {
+                    tryRaise(Integer.parseInt(thread.getFileName().toString()));
+                    return;
+                }
+            }
+        } catch (IOException e) {
+            LOG.debug("the compiler keeps its priority", e);
+        }
+    }
+
+    private static void tryRaise(int thread) {
         if (!System.getProperty("os.name").equals("Linux")) {
             return;
         }
         try (var arena = Arena.ofConfined()) {
-            int policy = (int) Libc.GET_POLICY.invokeExact(0) | SCHED_RESET_ON_FORK;
-            if ((int) Libc.SET_POLICY.invokeExact(0, policy, arena.allocate(JAVA_INT)) == 0) {
-                var _ = (int) Libc.NICE.invokeExact(NICE_CHANGE);
+            int policy = (int) Libc.GET_POLICY.invokeExact(thread) | SCHED_RESET_ON_FORK;
+            if ((int) Libc.SET_POLICY.invokeExact(thread, policy, arena.allocate(JAVA_INT)) == 0) {
+                int nice = (int) Libc.GET_NICE.invokeExact(PRIO_PROCESS, thread);
+                var _ = (int) Libc.SET_NICE.invokeExact(PRIO_PROCESS, thread, nice + NICE_CHANGE);
             }
         } catch (Throwable e) {
             LOG.debug("a thread keeps its priority", e);

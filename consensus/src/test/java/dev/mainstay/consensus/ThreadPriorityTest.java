@@ -18,9 +18,7 @@ class ThreadPriorityTest {
 
     @Test
     void aThreadGetsThePriorityThatNiceWouldGet_andDoesNotPassItOn() throws Exception {
-        var command = new ProcessBuilder("nice", "-n", "-10", "nice").start();
-        var output = new String(command.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        int allowed = Integer.parseInt(output.strip());
+        int allowed = allowedNiceValue();
 
         var values =
                 onNewThread(() -> {
@@ -31,6 +29,24 @@ class ThreadPriorityTest {
         assertThat(values).containsExactly(allowed, Math.max(0, allowed));
     }
 
+    @Test
+    void theFirstCompiler_getsThatPriorityToo() throws IOException {
+        ThreadPriority.tryRaiseCompiler();
+
+        try (var threads =
+                Files.newDirectoryStream(
+                        Path.of("/proc/self/task"),
+                        thread -> Files.readString(thread.resolve("comm")).startsWith("C1 "))) {
+            assertThat(niceValue(threads.iterator().next())).isEqualTo(allowedNiceValue());
+        }
+    }
+
+    private static int allowedNiceValue() throws IOException {
+        var command = new ProcessBuilder("nice", "-n", "-10", "nice").start();
+        var output = new String(command.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        return Integer.parseInt(output.strip());
+    }
+
     private static <T> T onNewThread(Callable<T> work) throws Exception {
         var task = new FutureTask<>(work);
         Thread.ofPlatform().start(task);
@@ -38,7 +54,11 @@ class ThreadPriorityTest {
     }
 
     private static int niceValue() throws IOException {
-        var stat = Files.readString(Path.of("/proc/thread-self/stat"));
+        return niceValue(Path.of("/proc/thread-self"));
+    }
+
+    private static int niceValue(Path thread) throws IOException {
+        var stat = Files.readString(thread.resolve("stat"));
         return Integer.parseInt(stat.substring(stat.lastIndexOf(')')).split(" ", -1)[17]);
     }
 }
