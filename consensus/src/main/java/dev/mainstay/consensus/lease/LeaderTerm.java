@@ -86,6 +86,8 @@ final class LeaderTerm {
     LeaseOffer offer(
             MemberId to, long index, boolean needsPromise, boolean mayGrant, Membership members) {
         var follower = followers.computeIfAbsent(to, _ -> new Follower());
+        assert !mayGrant || (needsPromise && !members.isChanging())
+                : "a lease for " + to + " without promises, or in a change of " + members;
         sent = Math.max(sent, index);
         if (mayGrant
                 && follower.answer.holder() != 0
@@ -93,6 +95,8 @@ final class LeaderTerm {
             // The follower's lease ends no later than this leader's own.
             long nanos = Math.min(LEASE_NANOS, leaseEnd(members) - follower.answeredHolding);
             if (nanos > 0) {
+                assert follower.holdsUntil <= follower.answeredWaiting + PROMISE_NANOS
+                        : "a renewal shortens the wait for the lease of " + to;
                 follower.holdsUntil = follower.answeredWaiting + PROMISE_NANOS;
                 long until = follower.answer.time() + nanos;
                 return new LeaseOffer(self.number(), true, sent, follower.answer.holder(), until);
@@ -103,6 +107,7 @@ final class LeaderTerm {
 
     /// Records the answer of a follower that is in this term.
     void answered(ReadLeases.Sent request, LeaseAnswer answer, long matched) {
+        assert request.term() == term : request + " counts in term " + term;
         var follower = followers.computeIfAbsent(request.follower(), _ -> new Follower());
         long now = clock.waitingNanos();
         if (request.offer().needsPromise()) {

@@ -147,6 +147,8 @@ public final class ReadLeases {
         if (term >= asFollower.term) {
             var before = term == asFollower.term ? asFollower : Lease.NONE;
             long until = offer.holder() == run ? offer.until() : NEVER;
+            assert until == NEVER || until - clock.holdingNanos() <= PROMISE_NANOS
+                    : "the lease outlasts the wait of its leader: " + offer;
             asFollower =
                     new Lease(
                             term,
@@ -217,6 +219,7 @@ public final class ReadLeases {
         var state = termOf(request.term);
         state.answered(request, answer, matched);
         if (leads(request.term)) {
+            assert asLeader.term <= request.term : request + " replaces the later " + asLeader;
             asLeader = new Lease(request.term, state.leaseEnd(local.membership()), -1);
         }
         notifyAll();
@@ -264,6 +267,7 @@ public final class ReadLeases {
     }
 
     public synchronized void resumeGrants() {
+        assert transfers > 0 : "grants resume although no transfer has stopped them";
         transfers--;
     }
 

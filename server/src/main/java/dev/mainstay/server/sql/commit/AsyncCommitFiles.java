@@ -108,7 +108,8 @@ final class AsyncCommitFiles implements AutoCloseable {
     /// Notes that one commit of a file is no longer needed. Takes no lock, so that it never waits
     /// for a write.
     static void markDecided(Segment segment) {
-        segment.open.decrementAndGet();
+        int left = segment.open.decrementAndGet();
+        assert left >= 0 : "a commit in " + segment.path + " is decided twice";
     }
 
     /// Deletes the files whose commits are all decided.

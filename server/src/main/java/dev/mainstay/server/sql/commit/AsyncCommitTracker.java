@@ -126,7 +126,8 @@ public final class AsyncCommitTracker implements AutoCloseable {
 
     private void forget(Pending pending) {
         if (pending.file == null) {
-            past.decrementAndGet();
+            int left = past.decrementAndGet();
+            assert left >= 0 : pending.asyncCommit.id() + " is decided twice";
         } else {
             AsyncCommitFiles.markDecided(pending.file);
         }

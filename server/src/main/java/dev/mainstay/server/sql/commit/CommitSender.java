@@ -18,6 +18,7 @@ import dev.mainstay.sql.txn.store.SessionAsyncCommits.Author;
 import dev.mainstay.sql.txn.store.TransactionStatus;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.TxnId;
+import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -80,7 +81,21 @@ final class CommitSender {
         queued.run();
         var outcome = awaitOutcome(decided, effects.id());
         times.commit.add(System.nanoTime() - begin);
+        assert !isCommittedInOtherTerm(effects, outcome)
+                : "the locks of term " + effects.lockTerm() + " do not protect " + outcome;
         return answer(effects.id(), outcome);
+    }
+
+    /// Returns whether the log has committed a transaction outside the term of its locks. A
+    /// repeated verdict proves nothing, nor does that of an idempotency key, which other attempts
+    /// share.
+    private static boolean isCommittedInOtherTerm(Effects effects, Outcome outcome) {
+        return outcome instanceof Outcome.Applied applied
+                && applied.term() != effects.lockTerm()
+                && effects.lockTerm() != 0
+                && effects.id().isNodeGenerated()
+                && !applied.result().isRepeated()
+                && applied.result().verdict() instanceof Verdict.Committed;
     }
 
     CommitResult commit(Effects effects) {
@@ -121,6 +136,8 @@ final class CommitSender {
         waits.checkNotCutOff();
         awaitFormat();
         var commands = CommitCommands.of(effects, gateway.since(), this::newId);
+        assert commands.getLast().id().equals(effects.id())
+                : "the leader guards " + effects.id() + ", not " + commands.getLast().id();
         if (commands.size() > 1) {
             var bulk = pacing.open();
             for (var part : commands.subList(0, commands.size() - 1)) {

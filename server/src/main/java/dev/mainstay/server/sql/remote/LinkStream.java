@@ -280,6 +280,8 @@ final class LinkStream {
     }
 
     private void closeIn(long millis, boolean freesLocks) {
+        assert !freesLocks || !lease().lease.isValid()
+                : "the leader frees locks on which sessions rely: " + tenure();
         markBroken();
         CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS)
                 .execute(() -> call.close(freesLocks));

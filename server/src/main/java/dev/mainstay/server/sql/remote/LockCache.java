@@ -45,6 +45,7 @@ final class LockCache {
     ///
     /// @param visibility waits until this node has applied a revision
     boolean take(RemoteLockOwner owner, LockRequest request, LongConsumer visibility) {
+        assert request.isWeak() : request + " must not be cached";
         Entry entry;
         CompletableFuture<LinkStream.Response> answer;
         synchronized (this) {

@@ -75,6 +75,8 @@ final class OutgoingCall {
     /// Notes that the other node keeps the stream under a lease, and has got so many messages.
     void acknowledge(TxnId lease, long messages) {
         onLoop(() -> {
+            assert name == null || name.equals(lease)
+                    : "the stream of " + name + " gets the lease " + lease;
             name = lease;
             requests.acknowledge(messages);
         });

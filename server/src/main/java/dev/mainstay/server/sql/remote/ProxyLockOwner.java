@@ -216,6 +216,7 @@ final class ProxyLockOwner {
     /// Refuses further requests, waits for the running one, and returns the owner. Call [#cancel]
     /// first.
     LeaderLocks.@Nullable Owner end() {
+        assert isCancelled : "a revocation would wait for as long as the owner waits";
         isOver = true;
         stopWatching.run();
         use.lock();

@@ -187,6 +187,7 @@ final class RemoteLockOwner implements LockOwner {
     public boolean take(LockRequest request, boolean isWaiting, long timeoutNanos) {
         long revision = revision(begin(request, isWaiting, timeoutNanos));
         if (revision < 0) {
+            assert !isWaiting : "the wait for " + request + " ends without the lock";
             return false;
         }
         store.awaitRevision(revision);
@@ -285,7 +286,10 @@ final class RemoteLockOwner implements LockOwner {
         }
         long revision = 0;
         while (!inFlight.isEmpty()) {
-            revision = Math.max(revision, revision(inFlight.remove()));
+            var sent = inFlight.remove();
+            long granted = revision(sent);
+            assert granted >= 0 : "the wait for " + sent.request + " ends without the lock";
+            revision = Math.max(revision, granted);
         }
         store.awaitRevision(revision);
     }
@@ -358,6 +362,7 @@ final class RemoteLockOwner implements LockOwner {
         if (!isGuarded || isCommitIdUsed) {
             return 0;
         }
+        assert commitId != 0 : "owner " + number + " counts as guarded, but has named no id";
         isCommitIdUsed = true;
         return commitId;
     }

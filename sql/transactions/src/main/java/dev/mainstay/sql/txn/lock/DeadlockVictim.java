@@ -67,6 +67,7 @@ final class DeadlockVictim {
     static void mark(Waiter victim, List<Waiter> members) {
         var cycle = new StringJoiner("\n");
         int first = members.indexOf(victim);
+        assert first >= 0 && !victim.isGranted : victim.request + " does not wait in the cycle";
         for (int i = 0; i < Math.min(members.size(), SHOWN_MAX); i++) {
             var waiter = members.get(Math.floorMod(first - i, members.size()));
             int blocker = members.get(Math.floorMod(first - i - 1, members.size())).owner.session;

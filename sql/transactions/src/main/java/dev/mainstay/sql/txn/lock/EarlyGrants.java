@@ -25,6 +25,8 @@ public final class EarlyGrants {
             for (var key : commit.keys()) {
                 var queue = table.completeQueue(key);
                 if (queue.holders.containsKey(owner)) {
+                    assert (queue.holders.get(owner) & LockRequest.WRITE_MODES) != 0
+                            : commit.id() + " offers " + key + " without a write lock";
                     queue.offer = offer;
                 }
                 table.wake(queue);
@@ -70,6 +72,8 @@ public final class EarlyGrants {
                 || !offer.commit.isUndoubted()) {
             return false;
         }
+        assert LockRequest.isRow(queue.key) : queue.key + " is released early, but is no row";
+        assert owner.predecessor == null : "a request takes a second offer, for " + queue.key;
         queue.offer = null;
         owner.predecessor = offer.commit;
         return true;

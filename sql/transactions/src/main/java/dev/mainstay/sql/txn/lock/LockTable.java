@@ -185,6 +185,12 @@ public final class LockTable {
     }
 
     private void grant(LockQueue queue, Owner owner, LockRequest request) {
+        assert !owner.isReleased : "a released owner gets " + request;
+        // The check would have to scan the many holders of a busy key.
+        assert queue.holders.size() > 2
+                        || owner.predecessor != null
+                        || queue.isFree(owner, request.conflicts())
+                : request + " conflicts with the held modes " + queue.holders.values();
         owner.held.add(queue);
         queue.add(owner, request.bit());
         owner.grantedNanos = System.nanoTime();
@@ -210,6 +216,9 @@ public final class LockTable {
 
     private void await(Waiter waiter, long timeoutNanos) {
         var owner = waiter.owner;
+        assert owner.waiting == null : "an owner waits twice, now for " + waiter.request;
+        assert waiter.queue.equals(queues.get(waiter.queue.key))
+                : "no release would wake " + waiter.request;
         try {
             owner.waiting = waiter;
             if (owner.session != 0) {

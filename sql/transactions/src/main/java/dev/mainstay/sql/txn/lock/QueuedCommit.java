@@ -51,6 +51,7 @@ public final class QueuedCommit {
     ///
     /// @param isCommitted whether this node has applied the transaction's commit
     public void end(boolean isCommitted) {
+        assert !hasEnded() || hasCommitted == isCommitted : "the outcome of " + id + " changes";
         hasCommitted = isCommitted;
         ended.countDown();
     }

@@ -121,6 +121,7 @@ public final class CachedLocks {
             long timeoutNanos,
             Runnable check,
             LongPredicate acquire) {
+        assert request.isStrong() : request + " conflicts with no cached lock";
         long waited = 0;
         long limit =
                 isWaiting && timeoutNanos == 0

@@ -295,6 +295,7 @@ public final class LeaderLocks {
             }
         }
         for (var owner : owners) {
+            assert owner.isForeign : "the leader revokes the locks of its own session";
             if (owner.hasAdvisory && !leaseEnd.hasPassed()) {
                 CompletableFuture.delayedExecutor(
                                 leaseEnd.remainingNanos(),
@@ -379,6 +380,7 @@ public final class LeaderLocks {
 
         /// Makes this owner a holder of the modes that it has taken from its node's cache.
         public void inherit(Key locked, int modes) {
+            assert isForeign : "an owner on the leader has " + locked + " from a cache";
             isWriting |= modes != 1 << TableLockMode.ACCESS_SHARE;
             table.addHolder(owner, locked, modes);
         }
@@ -397,6 +399,7 @@ public final class LeaderLocks {
 
         @Override
         public void releaseEarly(QueuedCommit commit) {
+            assert !isForeign : commit.id() + " of another node releases its rows early";
             // A switchover should find each row with one holder.
             if (handOver == HandOver.NONE) {
                 EarlyGrants.offer(table, owner, commit);

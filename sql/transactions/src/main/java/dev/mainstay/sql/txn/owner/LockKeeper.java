@@ -120,7 +120,10 @@ final class LockKeeper {
                     || !owners.acceptsGrantsOf(granter.tenure().term())) {
                 throw new LostException();
             }
-            requests.forEach(held::add);
+            for (var request : requests) {
+                assert hasAdvisory || !request.isAdvisory() : "no lease limits " + request;
+                held.add(request);
+            }
         } finally {
             mutex.unlock();
         }
@@ -277,6 +280,7 @@ final class LockKeeper {
     }
 
     void takeBack(LockOwner detached) {
+        assert owner == null : "session " + session + " has taken locks while it was detached";
         owner = detached;
         owners.add(this);
     }

@@ -59,6 +59,7 @@ final class LockTerm {
         lease = new LockLease(peers::nanoTime, () -> isLocal || peers.isOnlyVoter());
         nextRenewal = new Deadline(peers.nanoTime());
         previous = isLocal ? 0 : store.termBefore(number);
+        assert isLocal || previous < number : "term " + number + " follows " + previous;
         grace = new CountDownLatch(isLocal ? 0 : 1);
         hasOlderLeases = !isLocal;
     }

@@ -71,6 +71,7 @@ public final class PrefetchedLocks {
 
     /// Runs [LockOwner#take] within [#undoIfFailed].
     boolean take(LockOwner owner, LockRequest request, boolean isWaiting, long timeoutNanos) {
+        assert !isWaiting || results.isEmpty() : request + " waits with the prefetched " + results;
         return undoIfFailed(
                 owner, List.of(request), () -> owner.take(request, isWaiting, timeoutNanos));
     }
