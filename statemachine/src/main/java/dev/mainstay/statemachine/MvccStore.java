@@ -21,6 +21,7 @@ import dev.mainstay.statemachine.storage.ByteBatch;
 import dev.mainstay.statemachine.storage.ByteStore;
 import dev.mainstay.statemachine.storage.ColumnFamily;
 import dev.mainstay.statemachine.storage.Prefetcher;
+import dev.mainstay.support.CrashPoint;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
@@ -131,7 +132,26 @@ public final class MvccStore implements Store {
         changedKeys = applied.changedKeys();
         feed.publish(applied.revised(), applied.metadata().floors().kv());
         applied.leases().forEach(leases::changed);
+        if (!before.large().sets().isEmpty()) {
+            before.large().sets().forEach(this::reachFoldPoints);
+        }
         return applied.results();
+    }
+
+    /// Reaches a crash point if the last entry has committed these intents, or folded some of them.
+    private void reachFoldPoints(IntentSet before) {
+        var point = before.isCommitted() ? CrashPoint.FOLD_PARTLY_DONE : CrashPoint.FOLD_DUE;
+        if (!point.isArmed()) {
+            return;
+        }
+        for (var now : state.metadata().large().committed()) {
+            if (now.txn() == before.txn()
+                    && !(before.isCommitted() && now.from().equals(before.from()))) {
+                // Without a flush, the next start would not find this state.
+                bytes.flush();
+                point.reach();
+            }
+        }
     }
 
     @Override

@@ -5,6 +5,7 @@ import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.Peers;
 import dev.mainstay.consensus.StateMachine;
+import dev.mainstay.support.CrashPoint;
 import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -406,6 +407,7 @@ final class CheckpointInstaller implements AutoCloseable {
             // Do this first, or a restart would take the log that ends before the checkpoint for a
             // damaged one.
             adopted.raiseTo(position.index());
+            CrashPoint.CHECKPOINT_ANNOUNCED.reach();
             machine.adopt(incoming);
             var _ = end(position);
         }

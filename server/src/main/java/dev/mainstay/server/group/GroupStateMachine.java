@@ -11,6 +11,7 @@ import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.mvcc.Position;
 import dev.mainstay.statemachine.storage.StorageFailure;
+import dev.mainstay.support.CrashPoint;
 import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -204,6 +205,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     public void install() {
         var old = store;
         store = openCurrent();
+        CrashPoint.CHECKPOINT_OPENED.reach();
         // A thread that fetched the old store a moment ago may still open a view of it. Open views
         // and cursors keep it alive; its files are deleted when the last one closes.
         replaced.add(old);

@@ -2,6 +2,7 @@ package dev.mainstay.server.group;
 
 import dev.mainstay.consensus.DurableFiles;
 import dev.mainstay.consensus.Identity;
+import dev.mainstay.support.CrashPoint;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -78,6 +79,7 @@ public final class StoreDirectory {
         try {
             Files.move(checkpoint, target, StandardCopyOption.ATOMIC_MOVE);
             DurableFiles.syncDirectory(parent);
+            CrashPoint.CHECKPOINT_MOVED.reach();
             writeNumber(next);
         } catch (IOException e) {
             // The disk may be full: the next attempt needs its space.
@@ -85,6 +87,7 @@ public final class StoreDirectory {
             throw e;
         }
         number = next;
+        CrashPoint.CHECKPOINT_SWITCHED.reach();
         syncSwitch();
     }
 

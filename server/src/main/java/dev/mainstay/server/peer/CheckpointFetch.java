@@ -3,6 +3,7 @@ package dev.mainstay.server.peer;
 import dev.mainstay.consensus.DurableFiles;
 import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.consensus.LogPosition;
+import dev.mainstay.support.CrashPoint;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -81,6 +82,7 @@ final class CheckpointFetch {
             for (var file : opened.getFilesList()) {
                 requireSpace(0);
                 fetch(opened.getCheckpoint(), file);
+                CrashPoint.CHECKPOINT_PARTLY_FETCHED.reach();
             }
             Files.delete(mark);
             DurableFiles.syncDirectory(into);

@@ -14,6 +14,7 @@ import dev.mainstay.server.follow.Following;
 import dev.mainstay.server.group.StoreDirectory;
 import dev.mainstay.server.group.Timelines;
 import dev.mainstay.statemachine.Store;
+import dev.mainstay.support.CrashPoint;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -86,6 +87,7 @@ public record RoleChange(
             var _ = store.flush();
             var _ = store.writeCheckpoint(directory.resolve(STATE));
         }
+        CrashPoint.ROLE_STATE_SAVED.reach();
         var text =
                 String.join(
                         SEPARATOR,
@@ -93,6 +95,7 @@ public record RoleChange(
                         MembershipText.format(new Membership(voters, List.of())),
                         following == null ? "" : following.text());
         DurableFiles.replace(directory.resolve(FILE), text.getBytes(StandardCharsets.UTF_8));
+        CrashPoint.ROLE_RECORDED.reach();
     }
 
     private static RoleChange parse(String text) {
@@ -126,7 +129,9 @@ public record RoleChange(
         boolean isStandby = following != null && following.isStandby();
         LOG.info("becomes {} of {}", member, isStandby ? "a standby cluster" : "the new primary");
         RaftFiles.erase(directory);
+        CrashPoint.ROLE_LOG_ERASED.reach();
         var identity = Identity.reassign(directory, new Bootstrap(member, cluster, voters));
+        CrashPoint.ROLE_REASSIGNED.reach();
         var state = directory.resolve(STATE);
         if (!keepsState) {
             Files.createDirectories(state);
@@ -134,6 +139,7 @@ public record RoleChange(
         if (Files.exists(state)) {
             StoreDirectory.open(directory).adopt(state);
         }
+        CrashPoint.ROLE_STATE_ADOPTED.reach();
         // A promoted node keeps its pulled entries, from which the other nodes catch up.
         if (isStandby || !keepsState) {
             DurableFiles.deleteTree(identity.pulledDirectory());
@@ -142,5 +148,6 @@ public record RoleChange(
             RaftFiles.startIn(identity, term);
         }
         FollowFile.write(directory, following);
+        CrashPoint.ROLE_APPLIED.reach();
     }
 }

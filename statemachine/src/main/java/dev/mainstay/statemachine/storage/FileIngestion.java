@@ -1,6 +1,7 @@
 package dev.mainstay.statemachine.storage;
 
 import dev.mainstay.statemachine.tuning.Thresholds;
+import dev.mainstay.support.CrashPoint;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -71,6 +72,7 @@ final class FileIngestion {
         if (undo.count() > 0) {
             write.write(undo);
             flush.run();
+            CrashPoint.INGEST_UNDONE.reach();
         }
         journal.clear();
         Files.deleteIfExists(file);
@@ -97,10 +99,12 @@ final class FileIngestion {
             var keys = new IngestJournal.Bounds(rows.firstKey(), rows.lastKey());
             journalBytes =
                     journal.append(new IngestJournal.Entry(number, family, keys, firstValueSum));
+            CrashPoint.INGEST_ANNOUNCED.reach();
             storeNumber(batch);
             options.setMoveFiles(true).setAllowBlockingFlush(false);
             database.rocks.ingestExternalFile(
                     database.handle(family), List.of(file.toString()), options);
+            CrashPoint.INGEST_ADDED.reach();
             return true;
         } catch (RocksDBException e) {
             var code = e.getStatus() == null ? null : e.getStatus().getCode();
