@@ -93,6 +93,7 @@ final class CommitSender {
         return outcome instanceof Outcome.Applied applied
                 && applied.term() != effects.lockTerm()
                 && effects.lockTerm() != 0
+                && effects.purged() == null
                 && effects.id().isNodeGenerated()
                 && !applied.result().isRepeated()
                 && applied.result().verdict() instanceof Verdict.Committed;
