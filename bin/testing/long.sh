@@ -7,7 +7,7 @@ tags=(routed sites recovery replication clients faults kernel manual pagila quer
   postgres18)
 # Each of the further parts runs the function long_NAME; NAME-X passes it the argument X.
 parts=("${tags[@]}" {queries,schedules}-18 other package deployment rolling rehearsal
-  torture{,-five,-shapes} mutants kills{,-sql,-routed} soak large-{copies,update,kill,delete}
+  torture{,-five,-shapes,-crashes} mutants kills{,-sql,-routed} soak large-{copies,update,kill,delete}
   applications-{1,2}{,-18})
 # These names repeat a part, and run only when they are asked for.
 aliases=({queries,schedules,kills}-{1,2} torture-{1,2,3})
@@ -73,6 +73,7 @@ long_torture() {
   case $1 in
     five) run_torture --time 1200 --nodes 5 ;;
     shapes) run_torture --time 600 --cascading 2 ;;
+    crashes) run_crash_points --time 300 --cascading 1 ;;
     [1-3]) run_torture_with_leases "$1" --time 1200 ;;
     *) run_torture_with_leases $RANDOM --time 1200 ;;
   esac

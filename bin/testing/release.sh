@@ -1,6 +1,6 @@
 # The gate of a release: at most two hours on two cores, with fixed seeds and counts. Each part runs
 # the function release_NAME; NAME-X passes it the argument X.
-parts=(short torture-{leases,five,tiny} kills cases rolling rehearsal)
+parts=(short torture-{leases,five,tiny,crashes} kills cases rolling rehearsal)
 
 # Prints the outside programs that a part needs. The gate skips nothing.
 release_tools() {
@@ -49,6 +49,7 @@ release_torture() {
     leases) run_torture_with_leases 3 --time 300 --seed 1 ;;
     five) run_torture --time 180 --seed 2 --nodes 5 ;;
     tiny) MAINSTAY_JAVA_OPTS=-Dmainstay.thresholds=tiny run_torture --time 180 --seed 3 --cascading 1 ;;
+    crashes) run_crash_points --time 60 --seed 4 --workload bank,set,sql-reads,progress ;;
   esac
 }
 

@@ -41,6 +41,14 @@ run_torture() {
   fi
 }
 
+# A fault that needs a checkpoint takes over a minute, so each gets a run. The last run keeps its log,
+# because a checkpoint would replace a state that a crash has damaged.
+run_crash_points() {
+  run_torture "$@" --nemesis crash-point/adopt
+  run_torture "$@" --nemesis crash-point/install
+  run_torture "$@" --nemesis crash-point/ingest,crash-point/fold --set log.kept_entries=1000000
+}
+
 # The number $1 chooses ha.read_leases: 1 is off, 2 leader, 3 all, and so on in turn. The clocks differ
 # by as much as leases tolerate, which takes a C compiler.
 run_torture_with_leases() {

@@ -30,7 +30,7 @@ final class Restarts {
                     "archive",
                     "setting",
                     "port",
-                    "crash");
+                    "crash/");
 
     private final List<Op> faults;
 

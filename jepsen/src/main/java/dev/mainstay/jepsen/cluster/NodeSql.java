@@ -3,10 +3,13 @@ package dev.mainstay.jepsen.cluster;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Optional;
 
 /// Sends an operator's queries to a node, each over a new connection. Blocks its caller.
 public final class NodeSql {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private NodeSql() {}
 
@@ -29,7 +32,7 @@ public final class NodeSql {
     }
 
     private static Optional<String> value(String endpoint, String parameters, String query) {
-        try (var connection = connect(endpoint, parameters);
+        try (var connection = connect(endpoint, TIMEOUT, parameters);
                 var statement = connection.createStatement();
                 var rows = statement.executeQuery(query)) {
             return rows.next() ? Optional.ofNullable(rows.getString(1)) : Optional.empty();
@@ -42,7 +45,13 @@ public final class NodeSql {
     ///
     /// @param endpoint the node's gRPC address
     public static void execute(String endpoint, String... texts) throws SQLException {
-        try (var connection = connect(endpoint, "");
+        execute(endpoint, TIMEOUT, texts);
+    }
+
+    /// @param timeout how long each statement may take
+    public static void execute(String endpoint, Duration timeout, String... texts)
+            throws SQLException {
+        try (var connection = connect(endpoint, timeout, "");
                 var statement = connection.createStatement()) {
             for (var text : texts) {
                 statement.execute(text);
@@ -50,10 +59,11 @@ public final class NodeSql {
         }
     }
 
-    private static Connection connect(String endpoint, String parameters) throws SQLException {
+    private static Connection connect(String endpoint, Duration timeout, String parameters)
+            throws SQLException {
         return DriverManager.getConnection(
-                "jdbc:postgresql://%s/postgres?user=postgres&connectTimeout=2&socketTimeout=5"
-                                .formatted(address(endpoint))
+                "jdbc:postgresql://%s/postgres?user=postgres&connectTimeout=2&socketTimeout=%d"
+                                .formatted(address(endpoint), timeout.toSeconds())
                         + parameters);
     }
 }

@@ -65,7 +65,8 @@ public interface Arena extends AutoCloseable {
     /// Requests a leadership transfer to `node`. Returns true if it was granted.
     boolean transfer(int node) throws IOException;
 
-    /// Returns the node's log file, which is saved with the run and searched for evidence.
+    /// Returns the node's log file, which is saved with the run and searched for evidence. The
+    /// files that arm crash points lie beside it.
     Path journal(int node);
 
     /// Returns the node's data directory.

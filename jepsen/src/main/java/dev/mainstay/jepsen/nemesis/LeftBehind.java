@@ -90,6 +90,12 @@ final class LeftBehind {
                 });
     }
 
+    /// Kills a node, and returns when only a checkpoint can bring it back.
+    static void killAndPurge(Arena arena, int node) throws IOException, InterruptedException {
+        arena.kill(node);
+        var _ = push(arena, node, lastIndex(arena) + UNCOMMITTED_MAX);
+    }
+
     /// Returns the highest index that a running node has applied.
     private static long lastIndex(Arena arena) throws IOException, InterruptedException {
         var found = new AtomicLong();

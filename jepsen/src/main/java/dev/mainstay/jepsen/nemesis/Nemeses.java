@@ -34,7 +34,8 @@ public final class Nemeses {
                                 ReadLeaseChanges.all(),
                                 Slowdowns.all(),
                                 PortFaults.all(),
-                                LoneRestart.all())
+                                LoneRestart.all(),
+                                CrashPointFaults.all())
                         .flatMap(List::stream)
                         .toList());
     }
@@ -53,6 +54,11 @@ public final class Nemeses {
         var families = new LinkedHashSet<String>();
         all.forEach(nemesis -> families.add(nemesis.family()));
         return families;
+    }
+
+    /// Returns the families of a run that names none. The crash points bring a load of their own.
+    public List<String> defaultFamilies() {
+        return families().stream().filter(name -> !name.equals(CrashPointFaults.FAMILY)).toList();
     }
 
     /// Selects nemeses by family (`partition`) or by kind (`partition/ring`). Returns each once, in

@@ -67,7 +67,7 @@ final class TortureCommand implements Callable<Integer> {
             paramLabel = "NAME",
             description =
                     "The faults to inject: families or kinds from --list, or none"
-                            + " (default: all; with --endpoints none).")
+                            + " (default: all but crash-point; with --endpoints none).")
     private @Nullable List<String> nemeses;
 
     @Option(
@@ -283,7 +283,7 @@ final class TortureCommand implements Callable<Integer> {
     private List<String> wishedNemeses(Optional<PlantedBug> planted) throws Refused {
         var names = nemeses;
         if (names == null) {
-            var all = List.copyOf(Nemeses.standard().families());
+            var all = Nemeses.standard().defaultFamilies();
             names = planted.map(PlantedBug::nemeses).orElse(endpoints == null ? all : List.of());
         } else if (names.equals(List.of(NONE))) {
             names = List.of();

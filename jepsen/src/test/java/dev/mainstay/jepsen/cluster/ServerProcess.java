@@ -2,6 +2,7 @@ package dev.mainstay.jepsen.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.support.CrashPoint;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -113,11 +114,20 @@ final class ServerProcess {
     void start(String... options) throws IOException {
         var line = command("server");
         line.addAll(List.of(options));
+        var builder = new ProcessBuilder(line);
+        builder.environment()
+                .merge(
+                        "MAINSTAY_JAVA_OPTS",
+                        "-D" + CrashPoint.PROPERTY + "=" + folder,
+                        (given, own) -> given + " " + own);
         process =
-                new ProcessBuilder(line)
-                        .redirectErrorStream(true)
+                builder.redirectErrorStream(true)
                         .redirectOutput(folder.resolve("journal").toFile())
                         .start();
+    }
+
+    void arm(CrashPoint point) throws IOException {
+        Files.createFile(folder.resolve(point.label()));
     }
 
     void kill() {

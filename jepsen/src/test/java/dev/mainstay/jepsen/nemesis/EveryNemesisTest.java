@@ -50,7 +50,7 @@ class EveryNemesisTest {
                                 Nemeses.name(nemesis), () -> suffer(arena, nemesis)));
             }
         }
-        assertThat(tests).hasSize(24);
+        assertThat(tests).hasSize(28);
         return tests;
     }
 

@@ -44,7 +44,9 @@ class NemesesTest {
                         "setting",
                         "slow",
                         "port",
-                        "crash");
+                        "crash",
+                        "crash-point");
+        assertThat(NEMESES.defaultFamilies()).endsWith("crash");
     }
 
     @Test

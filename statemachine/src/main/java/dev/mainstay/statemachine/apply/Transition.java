@@ -234,8 +234,7 @@ public final class Transition {
         }
         var known = outcomes.find(id, draft.outcomeFloor());
         if (known != null) {
-            draft.addVerdict(id, VerdictCodec.encode(known));
-            return new CommandResult(id, known, true, List.of());
+            return repeat(id, known, draft);
         }
         var answers = new ArrayList<KvAnswer>();
         var verdict =
@@ -248,6 +247,11 @@ public final class Transition {
             outcomes.add(id, encoded);
         }
         return new CommandResult(id, verdict, false, answers);
+    }
+
+    private static CommandResult repeat(TxnId id, Verdict known, Draft draft) {
+        draft.addVerdict(id, VerdictCodec.encode(known));
+        return new CommandResult(id, known, true, List.of());
     }
 
     private Verdict execute(Command command, long term, Draft draft) {

@@ -3,6 +3,7 @@ package dev.mainstay.jepsen.cluster.arena;
 import dev.mainstay.jepsen.cluster.Directories;
 import dev.mainstay.jepsen.cluster.NodeProcess;
 import dev.mainstay.jepsen.cluster.link.Wiring;
+import dev.mainstay.support.CrashPoint;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -130,6 +131,7 @@ final class NodeHome {
 
     private List<String> jvmOptions() {
         var options = new ArrayList<>(List.of("-Djdk.net.hosts.file=" + hosts()));
+        options.add("-D" + CrashPoint.PROPERTY + "=" + folder);
         options.addAll(plan.jvmOptions(number));
         return options;
     }
