@@ -34,6 +34,7 @@ import dev.mainstay.server.release.Build;
 import dev.mainstay.server.restore.StoreFiles;
 import dev.mainstay.server.security.Tls;
 import dev.mainstay.server.site.CopyWatch;
+import dev.mainstay.server.site.EpochWatch;
 import dev.mainstay.server.site.ForkImages;
 import dev.mainstay.server.site.SiteNode;
 import dev.mainstay.server.site.SiteService;
@@ -81,6 +82,7 @@ final class NodeReplication {
     private final SiteService sites;
     private final SiteNode site;
     private final SiteWatch siteWatch;
+    private final EpochWatch epochWatch;
     private final SuccessorWatch successors;
     private final ExposureCheck exposure;
     private final @Nullable RaftTls raftTls;
@@ -141,6 +143,8 @@ final class NodeReplication {
         siteWatch.checkAtStart();
         successors = new SuccessorWatch(site, identity.isNew() && !identity.founders().isEmpty());
         successors.checkAtStart();
+        epochWatch = new EpochWatch(site);
+        epochWatch.checkAtStart();
         grpc.giveNotice(successors::notice);
         if (log instanceof PulledLog pulled) {
             pulled.start();
@@ -276,8 +280,12 @@ final class NodeReplication {
             gateway.conditions().addCheck(pulled::archiveWarnings);
         }
         jobs.everywhere("watch other site", this::watchOtherSite)
+                .reporting(siteWatch::problems)
                 .every(Duration.ofMillis(100))
                 .mayRunLong();
+        jobs.everywhere("watch epochs", epochWatch::check)
+                .reporting(epochWatch::problems)
+                .every(epochWatch::pause);
         jobs.everywhere("watch for a successor", successors::check)
                 .reporting(successors::problems)
                 .every(Duration.ofSeconds(2));

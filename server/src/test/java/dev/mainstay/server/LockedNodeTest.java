@@ -22,11 +22,13 @@ import dev.mainstay.consensus.Bootstrap;
 import dev.mainstay.consensus.Identity;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.server.admin.JoinService;
+import dev.mainstay.server.backup.NextEpoch;
 import dev.mainstay.server.backup.StateImage;
 import dev.mainstay.server.cli.remote.MemberAddresses;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.ConfigLoader;
 import dev.mainstay.server.config.NodeConfig;
+import dev.mainstay.server.group.Epoch;
 import dev.mainstay.server.group.StoreDirectory;
 import dev.mainstay.server.peer.PeerGrpc;
 import dev.mainstay.server.peer.ReportRequest;
@@ -293,7 +295,13 @@ class LockedNodeTest {
     @Test
     void aRecoveredNode_keepsDataAndCertificates_andOpensToNobodyWithoutThem() throws Exception {
         node.close();
-        assertThat(MajorityRecovery.run(config.directory(), alone(2), _ -> true)).isTrue();
+        assertThat(
+                        MajorityRecovery.run(
+                                config.directory(),
+                                alone(2),
+                                NextEpoch.ofNewDatabase(Epoch.Cause.RECOVERY),
+                                _ -> true))
+                .isTrue();
         try {
             assertThat(ours.authority().hasKeys()).isTrue();
             checkExposure(Map.of("security.insecure", true));

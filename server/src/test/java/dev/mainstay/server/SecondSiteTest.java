@@ -415,7 +415,10 @@ class SecondSiteTest implements RecoveryProgress {
     }
 
     private InProcessNode standbyOfArchive(String url) throws Exception {
-        var node = configure("c", 1).getFirst();
+        return standbyOfArchive(url, InProcessNode.configure(folder, "c0"));
+    }
+
+    private InProcessNode standbyOfArchive(String url, InProcessNode node) throws Exception {
         var source = ArchiveSource.parse(url).resolve(node.config().archive()).source();
         new Bootstrap(node.id(), 1, List.of()).write(node.config().directory());
         FollowFile.write(
@@ -460,7 +463,13 @@ class SecondSiteTest implements RecoveryProgress {
                 .hasMessageContainingAll("may lack commits of the primary", "is damaged");
 
         Files.write(last, whole);
-        assertSilentPrimaryIsNoticed(a, c, url, timeline);
+        try (var _ =
+                new ServerSocket(
+                        a.config().listen().grpcPort(), 50, InetAddress.getLoopbackAddress())) {
+            assertSilentPrimaryIsNoticed(c, url, timeline);
+        }
+        // A firewall may refuse the connection instead.
+        assertSilentPrimaryIsNoticed(c, url, timeline);
         assertThat(c.sites("Promote", Map.of())).containsEntry("unread", "");
         awaitRole(List.of(c), "primary");
         insert(c, "3");
@@ -486,13 +495,55 @@ class SecondSiteTest implements RecoveryProgress {
         c.awaitSql(HEALTH, "critical");
     }
 
-    /// Plays a stopped primary whose port does not answer, and which still renews its idle mark.
-    private static void assertSilentPrimaryIsNoticed(
-            InProcessNode primary, InProcessNode standby, String url, String name)
+    @Test
+    @Tag("long")
+    @Tag("release")
+    void aPromotion_fencesThroughTheArchive_unlessItIsATrial_andTheHighestEpochWrites()
             throws Exception {
-        int port = primary.config().listen().grpcPort();
-        try (var _ = new ServerSocket(port, 50, InetAddress.getLoopbackAddress());
-                var files = ArchiveFiles.open(url, ArchiveAccess.DEFAULT)) {
+        var a = primary(1).getFirst();
+        var b = standby(a, 1).getFirst();
+        var url = archive(a);
+        var c = standbyOfArchive(url);
+        var trial =
+                standbyOfArchive(
+                        url, InProcessNode.configure(folder, "t0", "archive.trial = true"));
+        var force = Map.of("force", "true");
+        var _ = trial.sites("Promote", force);
+        awaitRole(List.of(trial), "primary");
+        awaitArchived(trial);
+        assertThat(folder.resolve("archive/epochs")).doesNotExist();
+
+        assertThat(c.sites("Promote", force)).containsEntry("unclaimed", "");
+        var reason = "a promotion at " + c.address() + " has claimed epoch 2";
+        a.awaitSql("SELECT status FROM ha.health WHERE detail ~ '" + reason + "'", "fenced");
+        assertRefusesWrites(a);
+        Await.value("the standby has the fence", () -> b.probe().fence(), fence -> fence != 0);
+        assertThatThrownBy(() -> b.sites("Promote", Map.of()))
+                .hasMessageContainingAll(reason, "stays a standby");
+        assertThatThrownBy(() -> a.sites("Resume", Map.of())).hasMessageContaining(reason);
+
+        awaitRole(List.of(c), "primary");
+        insert(c, "lost");
+        stop(c);
+        var _ = a.sites("Resume", force);
+        var _ = awaitStatus(a, "epoch", "3"::equals);
+        start(c);
+        assertRefusesWrites(c);
+        insert(a, "2");
+        insert(trial, "2");
+        var _ = c.sites("Follow", Map.of("sources", a.address()));
+        c.awaitSql(VALUES, "1,2");
+        var _ = b.sites("Switchover", Map.of());
+        awaitRole(List.of(b), "primary");
+        var _ = awaitStatus(b, "epoch", "4"::equals);
+        insert(b, "3");
+        a.awaitSql(VALUES, "1,2,3");
+    }
+
+    /// Plays a stopped primary whose port does not answer, and which still renews its idle mark.
+    private static void assertSilentPrimaryIsNoticed(InProcessNode standby, String url, String name)
+            throws Exception {
+        try (var files = ArchiveFiles.open(url, ArchiveAccess.DEFAULT)) {
             var timeline = new ArchiveFolder(files, name);
             long index = timeline.list().lastIndex();
             var promotion = new FutureTask<>(() -> standby.sites("Promote", Map.of()));
@@ -550,7 +601,9 @@ class SecondSiteTest implements RecoveryProgress {
             ArchiveVerification.runAll(files, null, folder.resolve("scratch"), this);
 
             a.sql("ALTER SYSTEM SET ha.archive_retention = 1");
-            Await.until("only one timeline is left", () -> files.folders().equals(List.of(newest)));
+            Await.until(
+                    "only one timeline is left",
+                    () -> files.folders().equals(List.of(newest, "epochs")));
         }
         stop(c);
         start(c);

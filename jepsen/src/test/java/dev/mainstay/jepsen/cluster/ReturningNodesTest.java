@@ -120,6 +120,53 @@ class ReturningNodesTest {
     }
 
     @Test
+    @Tag("release")
+    void throughTheArchive_onlyAReplacementOrARecovery_fencesTheOldCluster() throws IOException {
+        var nodes = nodes("hosts", 2);
+        var old = nodes.getFirst();
+        var other = nodes.getLast();
+        var archive = Files.createDirectory(folder.resolve("archive"));
+        var url = "file://" + archive;
+        var fenced = "SELECT detail FROM ha.health WHERE status = 'fenced'";
+        old.start("--init");
+        old.write(1);
+        old.awaitSql("ALTER SYSTEM SET ha.archive = '" + url + "'", "");
+        old.awaitSql("SELECT count(*) FROM ha.recovery_window", "1");
+        var backup = folder.resolve("backup").toString();
+        old.run("backup", backup);
+
+        other.run("restore", "--archive", url, "--copy");
+        other.start();
+        other.awaitSql("SELECT timeline FROM ha.recovery_window", ".*-trial");
+        other.loseDisk();
+        other.run("restore", "--archive", url);
+        other.start();
+        other.write(9);
+        assertThat(archive.resolve("epochs")).doesNotExist();
+        other.kill();
+        other.run("recover", "--yes");
+        other.loseDisk();
+        old.kill();
+        old.start();
+        old.write(2);
+
+        other.run("restore", backup, "--replace");
+        old.awaitSql(
+                fenced, ".*a replacement at " + other.grpcAddress() + " has claimed epoch 2.*");
+        old.awaitJournal("mainstay site resume --force");
+        other.start();
+        other.write(3);
+        old.kill();
+        assertThat(old.attempt("recover", "--yes").err())
+                .contains("another cluster has taken over");
+        old.run("recover", "--yes", "--replace");
+        other.awaitSql(fenced, ".*a recovery at .* has claimed epoch 3.*");
+        old.start();
+        old.write(4);
+        old.awaitNumbers("1,2,4");
+    }
+
+    @Test
     void withTls_aCopyOfOtherData_underTheClustersId_stopsNoNode() throws IOException {
         var nodes = nodes("origin", 2);
         var old = nodes.getFirst();

@@ -8,8 +8,9 @@ import dev.mainstay.server.gateway.Outcome;
 import dev.mainstay.server.gateway.Readiness;
 import dev.mainstay.server.group.ArchiveFork;
 import dev.mainstay.server.group.ArchivePrimary;
+import dev.mainstay.server.group.EpochSettings;
+import dev.mainstay.server.group.Epochs;
 import dev.mainstay.server.group.SettingCache;
-import dev.mainstay.server.group.Timelines;
 import dev.mainstay.statemachine.command.Command.PutSetting;
 import dev.mainstay.statemachine.command.CommandCodec;
 import dev.mainstay.statemachine.command.Verdict;
@@ -49,7 +50,7 @@ final class ArchiveState {
 
     private final Gateway gateway;
     private final InstantSource clock;
-    private final SettingCache<Timelines> timelines;
+    private final SettingCache<Epochs> epochs;
 
     /// A restore point that waits for the archiver.
     record PendingPoint(String setting, long lsn, String name) {}
@@ -62,7 +63,7 @@ final class ArchiveState {
     ArchiveState(Gateway gateway, InstantSource clock) {
         this.gateway = gateway;
         this.clock = clock;
-        timelines = new SettingCache<>(gateway::store, Timelines::of);
+        epochs = new SettingCache<>(gateway::store, Epochs::of);
     }
 
     long nowMicros() {
@@ -90,7 +91,7 @@ final class ArchiveState {
     /// Identifies the line of log entries that this cluster writes. A status with another owner was
     /// inherited, and its timeline must be left alone.
     String owner() {
-        long timeline = timelines.get().current();
+        long timeline = epochs.get().timelineId();
         return HexFormat.of().toHexDigits(gateway.clusterId())
                 + (timeline == 0 ? "" : "." + HexFormat.of().toHexDigits(timeline));
     }
@@ -139,6 +140,11 @@ final class ArchiveState {
         if (stored == null || !text(stored).equals(primary.text())) {
             write(ArchivePrimary.SETTING, primary.text(), null);
         }
+    }
+
+    /// Stores a history that has the promotions and restores of the stored one.
+    void publish(Epochs history) throws IOException {
+        write(EpochSettings.EPOCHS, EpochSettings.text(history), null);
     }
 
     /// Returns what is known of a timeline's verification, which is blank before the first.

@@ -36,12 +36,14 @@ final class LeaderArchiver implements ArchiveTask {
     private final ArchiveState state;
     private final ArchiveAccess access;
     private final ArchivePruner pruner;
+    private final EpochRecorder epochs;
 
     private long term;
     private @Nullable ArchiveSettings lastSettings;
     private @Nullable Connection connection;
     private int failuresInARow;
     private boolean wasFenced;
+    private boolean isEpochRecorded;
     private Deadline nextAttempt = Deadline.now();
 
     /// Set by the thread that stops the node, and completed with whether the log is archived.
@@ -63,6 +65,7 @@ final class LeaderArchiver implements ArchiveTask {
         this.state = state;
         this.access = access;
         pruner = new ArchivePruner(state);
+        epochs = new EpochRecorder(gateway, state);
     }
 
     /// Has the task archive what is committed, and returns whether it did so in time. Any thread.
@@ -169,6 +172,7 @@ final class LeaderArchiver implements ArchiveTask {
     private void archive(ArchiveSettings settings, TransferMonitor monitor) throws IOException {
         if (connection == null) {
             connection = connect(settings);
+            isEpochRecorded = false;
         }
         var voters = gateway.membership().voters().stream().map(Member::grpcAddress).sorted();
         state.publish(new ArchivePrimary(settings.timeout(), voters.toList()));
@@ -187,6 +191,10 @@ final class LeaderArchiver implements ArchiveTask {
         }
         if (!isPruning) {
             scheduler.requestIfDue(settings, shipper.archivedIndex());
+        }
+        if (!isEpochRecorded) {
+            epochs.record(connection.timeline);
+            isEpochRecorded = true;
         }
     }
 
@@ -222,6 +230,7 @@ final class LeaderArchiver implements ArchiveTask {
                 throw new IOException(obstacle);
             }
             state.proveLeadership(term);
+            epochs.prepareTimeline(files);
             opened =
                     NewTimeline.begin(
                             files,

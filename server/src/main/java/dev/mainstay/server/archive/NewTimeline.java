@@ -12,7 +12,8 @@ import dev.mainstay.server.archive.folder.TimelineTree;
 import dev.mainstay.server.archive.store.ArchiveFiles;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.group.ArchiveFork;
-import dev.mainstay.server.group.Timelines;
+import dev.mainstay.server.group.EpochSettings;
+import dev.mainstay.server.group.Epochs;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +33,7 @@ record NewTimeline(ArchiveFolder folder, long afterIndex) {
             long nowMicros)
             throws IOException {
         ArchiveFork fork;
-        Timelines promotions;
+        Epochs epochs;
         long index;
         try (var view = gateway.store().openReadView()) {
             var at = view.position();
@@ -41,22 +42,28 @@ record NewTimeline(ArchiveFolder folder, long afterIndex) {
                     previous.isEmpty()
                             ? ArchiveFork.of(view)
                             : new ArchiveFork(previous, index, at.lsn(), at.micros(), 0);
-            promotions = Timelines.of(view);
+            epochs = Epochs.of(view);
         }
         // A planned switch hands the real database to this site, whatever the site once was.
         boolean hasTakenOver =
                 fork != null
                         && fork.promotedMicros() != 0
                         && !new ArchiveFolder(files, fork.timeline()).isTrial()
-                        && !promotions.promotions().isEmpty()
-                        && promotions.promotions().getLast().fence() != 0;
+                        && !epochs.promotions().isEmpty()
+                        && epochs.promotions().getLast().fence() != 0;
         var folder =
                 ArchiveFolder.create(
-                        files, gateway.clusterId(), isTrial && !hasTakenOver, nowMicros);
+                        files,
+                        gateway.clusterId(),
+                        (isTrial && !hasTakenOver) || epochs.isCopy(),
+                        nowMicros);
         var tree = TimelineTree.read(files);
         var parent = fork == null ? null : tree.find(fork.timeline());
         TimelineHistory.write(
-                folder, tree, fork == null ? null : link(fork, parent), promotions.text());
+                folder,
+                tree,
+                fork == null ? null : link(fork, parent),
+                EpochSettings.promotionsText(epochs));
         if (fork == null || parent == null || fork.promotedMicros() == 0) {
             return new NewTimeline(folder, index);
         }

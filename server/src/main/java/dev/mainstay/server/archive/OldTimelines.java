@@ -85,7 +85,8 @@ final class OldTimelines {
                                         && !needed.containsKey(other.name()))
                         .filter(other -> isSilent(other, silentMicros))
                         .filter(other ->
-                                own.beganAfter(other)
+                                own.hasClaimOver(other)
+                                        || own.beganAfter(other)
                                         || other.folder().isTrial()
                                         || other.isEmpty())
                         .filter(other -> tree.areRelated(own, other))

@@ -1,6 +1,7 @@
 package dev.mainstay.server.backup;
 
 import dev.mainstay.consensus.DurableFiles;
+import dev.mainstay.server.group.Epoch;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -25,15 +26,20 @@ public interface InitialState {
     }
 
     /// Returns this state for a cluster that knows the cluster that the state is from.
-    default InitialState madeFrom(long cluster) {
+    default InitialState madeFrom(long cluster, NextEpoch next) {
         return image -> {
             writeTo(image);
-            StateImage.recordParent(image, cluster, false);
+            StateImage.beginEpoch(image, cluster, next);
         };
     }
 
     /// Returns the state in a file that [BackupSource] reads.
     static InitialState ofBackup(Path file) {
+        return ofBackup(file, NextEpoch.ofNewDatabase(Epoch.Cause.RESTORE));
+    }
+
+    /// @param next is not asked for a snapshot of etcd, which has no history
+    static InitialState ofBackup(Path file, NextEpoch next) {
         return new InitialState() {
             @Override
             public void check() throws IOException {
@@ -43,7 +49,9 @@ public interface InitialState {
             @Override
             public void writeTo(Path image) throws IOException {
                 var parent = BackupSource.restore(file, image);
-                parent.ifPresent(cluster -> StateImage.recordParent(image, cluster, false));
+                if (parent.isPresent()) {
+                    StateImage.beginEpoch(image, parent.getAsLong(), next);
+                }
             }
         };
     }

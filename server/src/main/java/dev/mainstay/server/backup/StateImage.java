@@ -1,9 +1,9 @@
 package dev.mainstay.server.backup;
 
 import dev.mainstay.consensus.DurableFiles;
-import dev.mainstay.server.group.Ancestry;
 import dev.mainstay.server.group.ArchiveFork;
-import dev.mainstay.server.group.Timelines;
+import dev.mainstay.server.group.EpochSettings;
+import dev.mainstay.server.group.Epochs;
 import dev.mainstay.statemachine.Digest;
 import dev.mainstay.statemachine.MvccStore;
 import dev.mainstay.statemachine.Store;
@@ -119,26 +119,35 @@ public final class StateImage {
         }
     }
 
-    /// Gives the state in `directory` an [origin][Timelines#origin] of its own. A new cluster with
-    /// the old cluster's id needs one, or the old cluster's standby would apply its entries.
+    /// Gives the state in `directory` an [origin][Epochs#origin] of its own. A new cluster with the
+    /// old cluster's id needs one, or the old cluster's standby would apply its entries.
     public static void beginOrigin(Path directory) {
         try (var store = open(directory)) {
-            var timelines = new Timelines(new SecureRandom().nextLong() | 1, List.of());
-            putSetting(store, Timelines.SETTING, timelines.text().getBytes(StandardCharsets.UTF_8));
-            var _ = store.flush();
+            putEpochs(store, Epochs.of(store).withOrigin(new SecureRandom().nextLong() | 1));
         }
     }
 
-    /// Adds the cluster that the state in `directory` is from to its [Ancestry].
-    public static void recordParent(Path directory, long parent, boolean isRecovery) {
+    /// Begins the epoch of the new cluster whose state is in `directory`.
+    ///
+    /// @param parent the id of the cluster that the state is from
+    public static void beginEpoch(Path directory, long parent, NextEpoch next) throws IOException {
         try (var store = open(directory)) {
-            Ancestry ancestry;
+            Epochs epochs;
             try (var view = store.openReadView()) {
-                ancestry = Ancestry.of(view).child(parent, isRecovery, System.currentTimeMillis());
+                epochs = next.after(view, parent);
             }
-            putSetting(store, Ancestry.SETTING, ancestry.text().getBytes(StandardCharsets.UTF_8));
-            var _ = store.flush();
+            putEpochs(store, epochs);
         }
+    }
+
+    private static void putEpochs(Store store, Epochs epochs) {
+        EpochSettings.of(epochs)
+                .forEach((name, text) ->
+                        putSetting(
+                                store,
+                                name,
+                                text.isEmpty() ? null : text.getBytes(StandardCharsets.UTF_8)));
+        var _ = store.flush();
     }
 
     /// @param value null to remove the setting

@@ -3,6 +3,7 @@ package dev.mainstay.server.cli;
 import dev.mainstay.server.archive.store.ArchiveFiles;
 import dev.mainstay.server.cli.local.ClusterCommand;
 import dev.mainstay.server.cli.terminal.CommandFailure;
+import dev.mainstay.server.config.ArchiveAccess;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.ConfigLoader;
 import java.io.IOException;
@@ -49,10 +50,13 @@ final class ArchiveOptions {
             throw new CommandFailure(
                     "--set cannot be combined with --config: put the settings into " + config);
         }
-        return ArchiveFiles.open(
-                url,
-                config == null
-                        ? ConfigLoader.archiveAccess(settings())
-                        : ConfigLoader.load(config).archive());
+        return ArchiveFiles.open(url, access(config));
+    }
+
+    /// @param config see [#open]
+    ArchiveAccess access(@Nullable Path config) throws CommandFailure, BadConfig, IOException {
+        return config == null
+                ? ConfigLoader.archiveAccess(settings())
+                : ConfigLoader.load(config).archive();
     }
 }

@@ -5,6 +5,7 @@ import dev.mainstay.server.archive.recovery.RecoveryPlan;
 import dev.mainstay.server.archive.recovery.RecoveryTarget;
 import dev.mainstay.server.backup.BackupSource;
 import dev.mainstay.server.backup.InitialState;
+import dev.mainstay.server.backup.NextEpoch;
 import dev.mainstay.server.cli.local.ClusterFolder;
 import dev.mainstay.server.cli.local.LaunchCommand;
 import dev.mainstay.server.cli.local.LocalCluster;
@@ -12,6 +13,7 @@ import dev.mainstay.server.cli.local.StartOptions;
 import dev.mainstay.server.cli.remote.MemberAddresses;
 import dev.mainstay.server.cli.start.BootstrapOptions;
 import dev.mainstay.server.cli.start.DirectoryLock;
+import dev.mainstay.server.cli.start.IntentOptions;
 import dev.mainstay.server.cli.start.NodeStarter;
 import dev.mainstay.server.cli.start.OwnCertificates;
 import dev.mainstay.server.cli.start.ServerCommand;
@@ -26,6 +28,7 @@ import dev.mainstay.server.security.CertificateAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -59,6 +62,8 @@ final class RestoreCommand implements Callable<Integer> {
     private @Nullable Path file;
 
     @Mixin private final ArchiveOptions archive = new ArchiveOptions();
+
+    @Mixin private final IntentOptions intent = new IntentOptions();
 
     @ArgGroup private @Nullable Stop stop;
 
@@ -173,7 +178,15 @@ final class RestoreCommand implements Callable<Integer> {
             Terminal.print("%s is whole: %s".formatted(file, BackupSource.check(file)));
             return 0;
         }
-        return restore(asked, InitialState.ofBackup(file));
+        return restore(asked, InitialState.ofBackup(file, nextEpoch(asked)));
+    }
+
+    private NextEpoch nextEpoch(Target asked) throws CommandFailure, BadConfig, IOException {
+        var node =
+                asked.config == null
+                        ? "a local cluster"
+                        : MemberAddresses.newMember(ConfigLoader.load(asked.config)).grpcAddress();
+        return intent.ofRestore(archive.url, archive.access(asked.config), node);
     }
 
     private int restoreArchive(Target asked)
@@ -186,6 +199,7 @@ final class RestoreCommand implements Callable<Integer> {
         if (asked.config != null) {
             requireEmpty(ConfigLoader.load(asked.config));
         }
+        var next = nextEpoch(asked);
         try (var files = archive.open(asked.config)) {
             var progress = new ProgressBar();
             var plan = RecoveryPlan.of(files, archive.timeline, wanted, progress);
@@ -197,7 +211,8 @@ final class RestoreCommand implements Callable<Integer> {
                     plan.segments().isEmpty()
                             ? plan.timeline()
                             : plan.segments().getLast().timeline();
-            return restore(asked, ArchiveRestore.of(plan, progress).madeFrom(last.clusterId()));
+            return restore(
+                    asked, ArchiveRestore.of(plan, progress).madeFrom(last.clusterId(), next));
         }
     }
 
@@ -218,8 +233,12 @@ final class RestoreCommand implements Callable<Integer> {
     private int restore(Target asked, InitialState state)
             throws CommandFailure, BadConfig, StartRefused, IOException, InterruptedException {
         if (asked.directory != null) {
+            var settings = new HashMap<>(archive.settings());
+            if (intent.isReplacement()) {
+                settings.put("archive.trial", "false");
+            }
             return new LocalCluster(folder(asked.directory), starter, LaunchCommand.ofThisProcess())
-                    .start(StartOptions.restoring(nodes, basePort, archive.settings(), state));
+                    .start(StartOptions.restoring(nodes, basePort, settings, state));
         }
         restore(Objects.requireNonNull(asked.config, "one of the three is always given"), state);
         return 0;
@@ -248,6 +267,11 @@ final class RestoreCommand implements Callable<Integer> {
                                                 .memberCa(),
                                         configFile));
             }
+        }
+        if (!intent.isDeclared() && archive.url != null && !config.archive().isTrial()) {
+            Terminal.print(
+                    "The original is not fenced. A restore with --replace fences it, and one with"
+                            + " --copy runs beside it.");
         }
         Terminal.print("restored; start it with: mainstay server --config " + configFile);
     }

@@ -62,6 +62,11 @@ final class SiteCommand {
             var standbys = status.getOrDefault("standbys", "");
             Terminal.print("standbys     " + (standbys.isEmpty() ? "none" : standbys));
         }
+        if (status.containsKey("epoch")) {
+            Terminal.print(
+                    "epoch        %s of the database %s"
+                            .formatted(status.get("epoch"), status.get("database")));
+        }
         return isLive && !"fenced".equals(status.get("role")) ? 0 : NodeReport.DEGRADED;
     }
 
@@ -76,8 +81,9 @@ final class SiteCommand {
             @Option(
                             names = "--force",
                             description =
-                                    "Promote although the primary is alive, or the archive has not"
-                                            + " been read to its end.")
+                                    "Promote although the primary is alive, another cluster has"
+                                            + " taken over, or the archive has not been read to its"
+                                            + " end.")
                     boolean isForced)
             throws CommandFailure, BadConfig, InterruptedException {
         finishPromotion(
@@ -123,6 +129,11 @@ final class SiteCommand {
                     "Promotes from %s. Its last commit: %s."
                             .formatted(report.get("node"), position(report, "")));
             Terminal.print(losses(report));
+            if (!report.getOrDefault("unclaimed", "").isEmpty()) {
+                Terminal.print(
+                        "The epoch is claimed when the archive is back (%s)."
+                                .formatted(report.get("unclaimed")));
+            }
             if (!report.getOrDefault("unread", "").isEmpty()) {
                 Terminal.print(
                         "Commits of the primary may be missing: %s."
@@ -192,7 +203,11 @@ final class SiteCommand {
             description = "Lets a fenced primary take writes again, after a switchover has failed.")
     int resume(
             @Mixin SiteTarget target,
-            @Option(names = "--force", description = "Resume although standby nodes do not answer.")
+            @Option(
+                            names = "--force",
+                            description =
+                                    "Resume although standby nodes do not answer, and fence a"
+                                        + " cluster that has claimed the database in the archive.")
                     boolean isForced)
             throws CommandFailure, BadConfig {
         var _ = target.call("Resume", Map.of("force", Boolean.toString(isForced)));

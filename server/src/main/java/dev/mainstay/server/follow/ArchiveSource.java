@@ -3,7 +3,8 @@ package dev.mainstay.server.follow;
 import dev.mainstay.server.archive.folder.ArchiveReader;
 import dev.mainstay.server.config.ArchiveAccess;
 import dev.mainstay.server.group.ArchiveFork;
-import dev.mainstay.server.group.Timelines;
+import dev.mainstay.server.group.EpochSettings;
+import dev.mainstay.server.group.Epochs;
 import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import java.io.IOException;
@@ -48,14 +49,14 @@ public record ArchiveSource(String url, @Nullable String timeline) {
 
     /// Returns the history of the cluster whose log a reader gives; null if its timeline has not
     /// recorded one.
-    public static @Nullable Timelines history(ArchiveReader reader) throws IOException {
+    public static @Nullable Epochs history(ArchiveReader reader) throws IOException {
         var text = reader.promotions();
-        return text == null ? null : Timelines.parse(text);
+        return text == null ? null : EpochSettings.parsePromotions(text);
     }
 
     /// Returns how a state can go on from a reader's entries. A timeline without a recorded history
     /// is the one from which the state began, unless a promotion has taken the state out of it.
-    static Continuation continuation(ReadView state, @Nullable Timelines history, String timeline) {
+    static Continuation continuation(ReadView state, @Nullable Epochs history, String timeline) {
         if (history != null) {
             return Continuation.of(state, history, false);
         }

@@ -20,8 +20,7 @@ final class ArchiveWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ArchiveWatch.class);
 
     private final PullParts parts;
-    private final ArchiveSilence silence =
-            new ArchiveSilence(System::nanoTime, EntryClock::systemMicros);
+    final ArchiveSilence silence = new ArchiveSilence(System::nanoTime, EntryClock::systemMicros);
 
     private @Nullable ArchiveReader reader;
 

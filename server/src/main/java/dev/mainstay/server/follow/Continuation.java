@@ -1,7 +1,7 @@
 package dev.mainstay.server.follow;
 
 import dev.mainstay.server.gateway.WriteFence;
-import dev.mainstay.server.group.Timelines;
+import dev.mainstay.server.group.Epochs;
 import dev.mainstay.statemachine.mvcc.ReadView;
 
 /// How a node's state can go on from the history of a source.
@@ -21,8 +21,8 @@ enum Continuation {
 
     /// @param view the node's state
     /// @param isReplaceable whether the source counts even if its history is not newer
-    static Continuation of(ReadView view, Timelines source, boolean isReplaceable) {
-        var own = Timelines.of(view);
+    static Continuation of(ReadView view, Epochs source, boolean isReplaceable) {
+        var own = Epochs.of(view);
         if (source.continues(own, view.position().index())) {
             return ENTRIES;
         }

@@ -142,7 +142,7 @@ final class EntrySender {
         var before = host.source.state();
         var entries = host.source.readAfter(sent, BATCH_BYTES);
         var state = host.source.state();
-        if (!state.timelines().equals(before.timelines())) {
+        if (!state.epochs().hasTimelineOf(before.epochs())) {
             // The downstream judges the entries by the timelines, so the two must belong together.
             return true;
         }

@@ -11,8 +11,8 @@ import dev.mainstay.consensus.ReplicatedLog;
 import dev.mainstay.server.gateway.FormatGate;
 import dev.mainstay.server.gateway.GroupGateway;
 import dev.mainstay.server.gateway.WriteFence;
+import dev.mainstay.server.group.Epochs;
 import dev.mainstay.server.group.SettingCache;
-import dev.mainstay.server.group.Timelines;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +29,7 @@ public final class LocalSource implements EntrySource {
     private final ReplicatedLog log;
     private final EntrySource entries;
     private final @Nullable PulledLog pulled;
-    private final SettingCache<Timelines> timelines;
+    private final SettingCache<Epochs> epochs;
     private final long silentMillisMax;
 
     /// The entries that this Raft member pulled before its cluster was promoted. The old primary
@@ -45,7 +45,7 @@ public final class LocalSource implements EntrySource {
         this.log = log;
         entries = log.entries();
         pulled = log instanceof PulledLog own ? own : null;
-        timelines = new SettingCache<>(gateway::store, Timelines::of);
+        epochs = new SettingCache<>(gateway::store, Epochs::of);
         silentMillisMax = 2 * electionTimeout.toMillis();
         pulledDirectory = identity.pulledDirectory();
         if (pulled == null && Files.exists(pulledDirectory)) {
@@ -96,7 +96,7 @@ public final class LocalSource implements EntrySource {
                 status.term(),
                 status.leader(),
                 gateway.membership(),
-                timelines.get());
+                epochs.get());
     }
 
     PrimaryPosition primary() {
@@ -112,6 +112,7 @@ public final class LocalSource implements EntrySource {
         var state = state();
         try (var view = gateway.store().openReadView()) {
             // The position, the timelines and the fence must describe one state.
+            var history = Epochs.of(view);
             return new Probe(
                     gateway.clusterId(),
                     new SourceState(
@@ -120,7 +121,7 @@ public final class LocalSource implements EntrySource {
                             state.term(),
                             state.leader(),
                             state.primary(),
-                            Timelines.of(view)),
+                            history),
                     view.position(),
                     primary(),
                     request.after() >= 0 && hasEntriesAfter(new LogIndex(request.after())),
@@ -131,7 +132,9 @@ public final class LocalSource implements EntrySource {
                     pulled == null ? null : pulled.file().get(),
                     Founders.of(view),
                     Objects.requireNonNullElse(
-                            gateway.members().announcedUpstream(request.announced()), ""));
+                            gateway.members().announcedUpstream(request.announced()), ""),
+                    history.databaseId(gateway.clusterId()),
+                    history.number());
         }
     }
 }

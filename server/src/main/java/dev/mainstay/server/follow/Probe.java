@@ -33,6 +33,8 @@ import org.jspecify.annotations.Nullable;
 /// @param founders see [Founders]
 /// @param announcedUpstream the upstream of the announced member of the request; empty if it will
 ///   not cascade
+/// @param database the id of the node's database; 0 from release 0.4
+/// @param epoch the number of the node's current epoch; 0 from release 0.4
 public record Probe(
         long cluster,
         SourceState state,
@@ -45,7 +47,9 @@ public record Probe(
         long fence,
         @Nullable Following following,
         Membership founders,
-        String announcedUpstream) {
+        String announcedUpstream,
+        long database,
+        long epoch) {
 
     /// Long enough for a new TLS connection to a distant site.
     private static final long TIMEOUT_MILLIS = 2_000;
@@ -143,7 +147,7 @@ public record Probe(
         FollowProtocol.putText(out, following == null ? "" : following.text());
         FollowProtocol.putText(out, MembershipText.format(founders));
         FollowProtocol.putText(out, announcedUpstream);
-        return out.toByteArray();
+        return out.int64(database).int64(epoch).toByteArray();
     }
 
     private static Probe read(ByteBuffer in) {
@@ -159,7 +163,9 @@ public record Probe(
                 in.getLong(),
                 following(FollowProtocol.text(in)),
                 MembershipText.parse(FollowProtocol.text(in)),
-                FollowProtocol.text(in));
+                FollowProtocol.text(in),
+                in.hasRemaining() ? in.getLong() : 0,
+                in.hasRemaining() ? in.getLong() : 0);
     }
 
     private static @Nullable Following following(String text) {

@@ -5,8 +5,8 @@ import dev.mainstay.consensus.LogPosition;
 import dev.mainstay.consensus.LogSettings;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.server.config.ArchiveAccess;
+import dev.mainstay.server.group.Epochs;
 import dev.mainstay.server.group.GroupStateMachine;
-import dev.mainstay.server.group.Timelines;
 import dev.mainstay.server.peer.PeerLinks;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -45,7 +45,7 @@ public record PullParts(
     }
 
     /// @param isForced whether the source counts even if its history is not newer
-    Continuation continuation(Timelines source, boolean isForced) {
+    Continuation continuation(Epochs source, boolean isForced) {
         try (var view = machine.store().openReadView()) {
             return Continuation.of(view, source, isForced || file.get().isReplaceable());
         }

@@ -19,8 +19,8 @@ import dev.mainstay.consensus.ReadIndexRounds;
 import dev.mainstay.consensus.ReplicatedLog;
 import dev.mainstay.consensus.Role;
 import dev.mainstay.server.gateway.CascadingReplicas;
+import dev.mainstay.server.group.Epochs;
 import dev.mainstay.server.group.SettingCache;
-import dev.mainstay.server.group.Timelines;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import java.io.IOException;
 import java.time.Duration;
@@ -60,7 +60,7 @@ public final class PulledLog implements ReplicatedLog {
     private final ArchiveWatch archive;
     private final ReadIndexRounds rounds;
     private final CascadingReplicas cascading;
-    private final SettingCache<Timelines> timelines;
+    private final SettingCache<Epochs> epochs;
     private final SettingCache<Membership> founders;
     private final List<Thread> threads = new ArrayList<>();
     private final ScheduledExecutorService timer =
@@ -98,7 +98,7 @@ public final class PulledLog implements ReplicatedLog {
                         timer,
                         READ_INDEX_TIMEOUT);
         cascading = new CascadingReplicas(parts.cluster(), parts.machine()::store);
-        timelines = new SettingCache<>(parts.machine()::store, Timelines::of);
+        epochs = new SettingCache<>(parts.machine()::store, Epochs::of);
         founders = new SettingCache<>(parts.machine()::store, Founders::of);
         replayer.recover();
     }
@@ -245,7 +245,7 @@ public final class PulledLog implements ReplicatedLog {
                 term(),
                 primaryLeader(),
                 parts.file().get().primary(),
-                timelines.get());
+                epochs.get());
     }
 
     private long term() {
@@ -272,6 +272,11 @@ public final class PulledLog implements ReplicatedLog {
     public List<String> archiveWarnings() {
         var problem = archive.problem();
         return problem.isEmpty() ? List.of() : List.of(problem);
+    }
+
+    /// See [ArchiveSilence#observed].
+    public Duration archiveSilence(long markMicros) {
+        return archive.silence.observed(markMicros);
     }
 
     private boolean isStreaming() {

@@ -9,7 +9,7 @@ import dev.mainstay.consensus.Membership;
 import dev.mainstay.consensus.ThrottledWarnings;
 import dev.mainstay.server.archive.folder.ArchiveReader;
 import dev.mainstay.server.follow.UpstreamOrder.Candidate;
-import dev.mainstay.server.group.Timelines;
+import dev.mainstay.server.group.Epochs;
 import dev.mainstay.statemachine.Feature;
 import dev.mainstay.support.Deadline;
 import java.io.IOException;
@@ -215,14 +215,13 @@ final class Puller {
 
     /// Brings the state to where the upstream's entries can be applied to it.
     private void prepare(Choice current, Probe probe) throws IOException, InterruptedException {
-        var timelines = probe.state().timelines();
-        var continuation =
-                parts.continuation(timelines, current.purpose == Choice.Purpose.PROMOTION);
+        var epochs = probe.state().epochs();
+        var continuation = parts.continuation(epochs, current.purpose == Choice.Purpose.PROMOTION);
         if (!mayGoOn(current) || continuation == Continuation.NONE) {
             return;
         }
         if (continuation == Continuation.REWIND) {
-            rewind(timelines);
+            rewind(epochs);
         } else if (continuation == Continuation.DIVERGED || isCopyWanted || !probe.hasEntries()) {
             copy(
                     current,
@@ -232,10 +231,9 @@ final class Puller {
         onProgress.run();
     }
 
-    private void rewind(Timelines upstream) throws IOException {
+    private void rewind(Epochs upstream) throws IOException {
         var fork =
-                Objects.requireNonNull(upstream.after(Timelines.of(parts.machine().store())))
-                        .fork();
+                Objects.requireNonNull(upstream.after(Epochs.of(parts.machine().store()))).fork();
         LOG.info("goes on from log index {}, where the other site took over", fork.index().value());
         replayer.install(parts.images().rewind(fork));
     }
@@ -380,7 +378,7 @@ final class Puller {
                                     store.position().term(),
                                     null,
                                     Membership.NONE,
-                                    Timelines.of(store));
+                                    Epochs.of(store));
                     accept(
                             current,
                             replayer.hasRoom()
@@ -424,8 +422,7 @@ final class Puller {
             if (next != null) {
                 // The entries so far belong to the earlier timelines.
                 append(from, entries);
-                if (!next.timelines()
-                        .continues(Timelines.of(parts.machine().store()), parts.index())) {
+                if (!next.epochs().continues(Epochs.of(parts.machine().store()), parts.index())) {
                     throw new IOException("its history is not that of this node");
                 }
                 state = next;

@@ -3,7 +3,8 @@ package dev.mainstay.server.follow;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.Membership;
 import dev.mainstay.consensus.MembershipText;
-import dev.mainstay.server.group.Timelines;
+import dev.mainstay.server.group.EpochSettings;
+import dev.mainstay.server.group.Epochs;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -13,13 +14,14 @@ import org.jspecify.annotations.Nullable;
 /// @param isLive whether the entries that a leader commits reach this node now
 /// @param leader the leader of the cluster that commits the entries; null if none is known
 /// @param primary the members of that cluster
+/// @param epochs the history of the entries, of which only the origin and the promotions are sent
 public record SourceState(
         MemberId id,
         boolean isLive,
         long term,
         @Nullable MemberId leader,
         Membership primary,
-        Timelines timelines) {
+        Epochs epochs) {
 
     void writeTo(ByteSink out) {
         FollowProtocol.putText(out, id.toString());
@@ -27,7 +29,7 @@ public record SourceState(
         out.int64(term);
         FollowProtocol.putText(out, leader == null ? "" : leader.toString());
         FollowProtocol.putText(out, MembershipText.format(primary));
-        FollowProtocol.putText(out, timelines.text());
+        FollowProtocol.putText(out, EpochSettings.promotionsText(epochs));
     }
 
     static SourceState read(ByteBuffer in) {
@@ -41,6 +43,6 @@ public record SourceState(
                 term,
                 leader.isEmpty() ? null : MemberId.parse(leader),
                 MembershipText.parse(FollowProtocol.text(in)),
-                Timelines.parse(FollowProtocol.text(in)));
+                EpochSettings.parsePromotions(FollowProtocol.text(in)));
     }
 }

@@ -3,7 +3,7 @@ package dev.mainstay.server.follow;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.server.follow.Puller.Choice;
 import dev.mainstay.server.follow.UpstreamOrder.Candidate;
-import dev.mainstay.server.group.Timelines;
+import dev.mainstay.server.group.Epochs;
 import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.time.Duration;
@@ -110,8 +110,7 @@ final class UpstreamWatch {
         parts.file().update(own -> own.withNodes(theirs.site(), theirs.removed()));
         // This node may have been down when the site was pointed at another primary.
         int newer =
-                answer.state().timelines().number()
-                        - Timelines.of(parts.machine().store()).number();
+                answer.state().epochs().timeline() - Epochs.of(parts.machine().store()).timeline();
         boolean isBetterInformed = newer > 0 || (newer == 0 && !puller.wasLiveRecently());
         if (answer.state().isLive() && isBetterInformed) {
             parts.file().update(own -> own.isReplaceable() ? own : own.withPrimaryOf(theirs));
@@ -139,7 +138,7 @@ final class UpstreamWatch {
     }
 
     private boolean isUsable(Probe probe) {
-        return parts.continuation(probe.state().timelines(), false) != Continuation.NONE;
+        return parts.continuation(probe.state().epochs(), false) != Continuation.NONE;
     }
 
     /// Returns to a better candidate, if that needs no copy and no waiting.
@@ -151,8 +150,7 @@ final class UpstreamWatch {
                     && probe.state().isLive()
                     && probe.hasEntries()
                     && probe.position().index() >= earlierIndex
-                    && parts.continuation(probe.state().timelines(), false)
-                            == Continuation.ENTRIES) {
+                    && parts.continuation(probe.state().epochs(), false) == Continuation.ENTRIES) {
                 puller.follow(new Choice(better.get(i), probe, Choice.Purpose.UPSTREAM));
                 return;
             }
@@ -173,7 +171,7 @@ final class UpstreamWatch {
                 var choice = new Choice(candidates.get(i), probe, Choice.Purpose.UPSTREAM);
                 if (probe.hasEntries()
                         || index < 0
-                        || parts.continuation(probe.state().timelines(), false)
+                        || parts.continuation(probe.state().epochs(), false)
                                 == Continuation.REWIND) {
                     puller.follow(choice);
                     return;
@@ -204,7 +202,7 @@ final class UpstreamWatch {
         others.entrySet().stream()
                 .filter(other -> other.getValue().position().index() > index)
                 .filter(other ->
-                        parts.continuation(other.getValue().state().timelines(), false)
+                        parts.continuation(other.getValue().state().epochs(), false)
                                 == Continuation.ENTRIES)
                 // A fellow of a standby cluster may be the last one to have the data.
                 .filter(other -> other.getValue().hasEntries() || other.getValue().isStandby())

@@ -34,10 +34,23 @@ public record ArchiveFork(String timeline, long index, long lsn, long micros, lo
 
     /// Returns the timeline that the state's cluster writes; empty if it has begun none yet.
     public static String currentTimeline(ReadView view) {
+        return statusField(view, "timeline");
+    }
+
+    /// Returns the URL of the state's archive; empty if it has none, or has never written to one.
+    public static String url(ReadView view) {
+        var fork = SettingCache.text(view, SETTING).split(" ", 6);
+        if (view.setting(STATUS) == null) {
+            return fork.length < 6 ? "" : fork[5];
+        }
+        return currentTimeline(view).isEmpty() && of(view) == null ? "" : statusField(view, "url");
+    }
+
+    private static String statusField(ReadView view, String name) {
         var status = SettingCache.text(view, STATUS);
         return status.isEmpty()
                 ? ""
-                : JsonParser.parseString(status).getAsJsonObject().get("timeline").getAsString();
+                : JsonParser.parseString(status).getAsJsonObject().get(name).getAsString();
     }
 
     /// Returns the value of [#SETTING] for a line of entries that begins after this state. A state
@@ -48,15 +61,8 @@ public record ArchiveFork(String timeline, long index, long lsn, long micros, lo
             return view.setting(SETTING);
         }
         var at = view.position();
-        return (timeline
-                        + " "
-                        + at.index()
-                        + " "
-                        + at.lsn()
-                        + " "
-                        + at.micros()
-                        + " "
-                        + promotedMicros)
+        return "%s %s %s %s %s %s"
+                .formatted(timeline, at.index(), at.lsn(), at.micros(), promotedMicros, url(view))
                 .getBytes(StandardCharsets.UTF_8);
     }
 }

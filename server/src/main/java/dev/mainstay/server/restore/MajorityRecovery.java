@@ -10,6 +10,7 @@ import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.consensus.LogPosition;
 import dev.mainstay.consensus.WaitingEntries;
 import dev.mainstay.consensus.ratis.OfflineLog;
+import dev.mainstay.server.backup.NextEpoch;
 import dev.mainstay.server.backup.StateImage;
 import dev.mainstay.server.cli.start.NodeStarter.Consent;
 import dev.mainstay.server.cli.start.NodeStarter.Survivor;
@@ -27,8 +28,8 @@ import java.util.Set;
 /// cluster, like etcd's `--force-new-cluster`.
 ///
 /// The cluster gets a new identity, because members of the old one may come back and elect each
-/// other. Those that reach the new cluster learn of its ancestry, and stop. The member's old files
-/// are kept in [#KEPT].
+/// other. Those that reach the new cluster or the archive learn of its epoch, and stop. The
+/// member's old files are kept in [#KEPT].
 public final class MajorityRecovery {
 
     private static final String KEPT = "before-recovery";
@@ -37,7 +38,7 @@ public final class MajorityRecovery {
 
     private MajorityRecovery() {}
 
-    public static boolean run(Path directory, Bootstrap who, Consent consent)
+    public static boolean run(Path directory, Bootstrap who, NextEpoch next, Consent consent)
             throws IOException, CannotStartException {
         var kept = directory.resolve(KEPT);
         if (Files.exists(kept)) {
@@ -55,7 +56,7 @@ public final class MajorityRecovery {
                 return false;
             }
             var _ = StateImage.prepareNewCluster(seeding.image());
-            StateImage.recordParent(seeding.image(), identity.group(), true);
+            StateImage.beginEpoch(seeding.image(), identity.group(), next);
             moveOldFiles(directory, kept);
             seeding.finish(who);
             return true;

@@ -1,6 +1,5 @@
 package dev.mainstay.server.site;
 
-import com.google.common.net.HostAndPort;
 import dev.mainstay.consensus.EntriesGoneException;
 import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.consensus.LogOperationException;
@@ -10,14 +9,10 @@ import dev.mainstay.server.follow.ArchiveSource;
 import dev.mainstay.server.follow.Following;
 import dev.mainstay.server.follow.Probe;
 import dev.mainstay.server.group.ArchivePrimary;
-import dev.mainstay.server.group.Timelines;
+import dev.mainstay.server.group.Epochs;
 import dev.mainstay.support.Deadline;
 import java.io.IOException;
-import java.net.ConnectException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -34,7 +29,6 @@ record ArchiveTakeover(SiteNode node, Promotion promotion, Following following, 
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private static final Duration POLL = Duration.ofSeconds(1);
-    private static final int CONNECT_MILLIS = 2_000;
 
     /// How much later than `archive_timeout` a primary's next file may arrive.
     private static final Duration LATENESS = Duration.ofSeconds(5);
@@ -62,7 +56,7 @@ record ArchiveTakeover(SiteNode node, Promotion promotion, Following following, 
             promotion.cancel();
             throw e;
         }
-        var report = new HashMap<>(promotion.commit(best, false));
+        var report = new HashMap<>(promotion.commit(best, false, isForced));
         report.put("unread", unread);
         return report;
     }
@@ -85,7 +79,7 @@ record ArchiveTakeover(SiteNode node, Promotion promotion, Following following, 
             return findUnread(
                     archive,
                     best.position().index(),
-                    best.state().timelines(),
+                    best.state().epochs(),
                     Objects.requireNonNull(best.following()).isReplaceable());
         } catch (IOException e) {
             return String.valueOf(e.getMessage());
@@ -95,12 +89,12 @@ record ArchiveTakeover(SiteNode node, Promotion promotion, Following following, 
     /// Returns why a state may lack something that the archive has or knows of; empty if it has
     /// everything.
     static String findUnread(
-            ArchiveReader archive, long index, Timelines timelines, boolean isReplaceable)
+            ArchiveReader archive, long index, Epochs epochs, boolean isReplaceable)
             throws IOException {
         var followed = archive.followed();
         followed.requireCurrent(Duration.ZERO);
         var history = ArchiveSource.history(archive);
-        if (isReplaceable || (history != null && !history.continues(timelines, index))) {
+        if (isReplaceable || (history != null && !history.continues(epochs, index))) {
             return "its data are not yet those of the timeline " + followed.timeline().name();
         }
         long end = followed.timeline().lastIndex();
@@ -126,7 +120,8 @@ record ArchiveTakeover(SiteNode node, Promotion promotion, Following following, 
     }
 
     /// Fails if the primary answers that it takes writes. Returns whether each of its nodes has
-    /// shown that it takes none, by its answer or by a closed port.
+    /// answered that it takes none. A refused connection proves nothing, because a firewall refuses
+    /// too.
     private boolean askPrimary() throws LogOperationException {
         var addresses = primary().addresses();
         var answers = node.probeTwice(addresses);
@@ -138,19 +133,7 @@ record ArchiveTakeover(SiteNode node, Promotion promotion, Following following, 
         // With a loopback address, the standby that answers may be this very node.
         return !addresses.isEmpty()
                 && answers.values().stream().noneMatch(Probe::isStandby)
-                && addresses.stream()
-                        .allMatch(address -> answers.containsKey(address) || isClosed(address));
-    }
-
-    private static boolean isClosed(String address) {
-        var parsed = HostAndPort.fromString(address);
-        try (var socket = new Socket()) {
-            socket.connect(
-                    new InetSocketAddress(parsed.getHost(), parsed.getPort()), CONNECT_MILLIS);
-            return false;
-        } catch (IOException e) {
-            return e instanceof ConnectException;
-        }
+                && answers.keySet().containsAll(addresses);
     }
 
     /// Waits until the primary's next file is overdue, and fails if it arrives.
@@ -162,19 +145,13 @@ record ArchiveTakeover(SiteNode node, Promotion promotion, Following following, 
                 return;
             }
             var period = timeout.plus(LATENESS);
-            var age =
-                    Duration.of(
-                            node.gateway.clock().micros() - before.untilMicros(),
-                            ChronoUnit.MICROS);
-            var deadline =
-                    Deadline.in(period.minus(age))
-                            .earlier(Deadline.in(period))
-                            .earlier(Deadline.in(WATCH_MAX));
+            var silence = node.standbyLog().archiveSilence(before.folder().markedMicros());
+            var deadline = Deadline.in(period.minus(silence)).earlier(Deadline.in(WATCH_MAX));
             while (!deadline.hasPassed()) {
                 Thread.sleep(POLL);
                 var now = ArchivedTimeline.read(before.folder());
                 if (now.lastIndex() > before.lastIndex()
-                        || now.untilMicros() > before.untilMicros()) {
+                        || !now.listing().idleMarks().equals(before.listing().idleMarks())) {
                     throw alive("it has just written to the archive");
                 }
             }

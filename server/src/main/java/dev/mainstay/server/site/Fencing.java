@@ -2,11 +2,14 @@ package dev.mainstay.server.site;
 
 import dev.mainstay.consensus.LogOperationException;
 import dev.mainstay.server.admin.AdminService;
+import dev.mainstay.server.archive.folder.EpochClaim;
+import dev.mainstay.server.archive.folder.EpochClaims;
 import dev.mainstay.server.gateway.GroupGateway;
 import dev.mainstay.server.gateway.SettingWrites;
 import dev.mainstay.server.gateway.StandbyAddresses;
 import dev.mainstay.server.gateway.WriteFence;
-import dev.mainstay.server.group.Timelines;
+import dev.mainstay.server.group.Epoch;
+import dev.mainstay.server.group.Epochs;
 import dev.mainstay.statemachine.apply.Fence;
 import dev.mainstay.statemachine.command.Command.PutSetting;
 import dev.mainstay.support.Deadline;
@@ -120,11 +123,12 @@ final class Fencing {
     /// Lifts a fence, unless a standby has been promoted or is being promoted.
     ///
     /// @param isForced whether standbys that do not answer count as not promoted
-    synchronized void lift(WriteFence.Value fence, boolean isForced)
+    /// @param reclaims whether to take the database back from a cluster that has claimed it
+    synchronized void lift(WriteFence.Value fence, boolean isForced, boolean reclaims)
             throws LogOperationException, InterruptedException {
         var addresses = node.standbys();
         var answers = node.probeTwice(addresses);
-        var own = Timelines.of(gateway.store());
+        var own = Epochs.of(gateway.store());
         for (var address : addresses) {
             var answer = answers.get(address);
             if (answer == null && !isForced) {
@@ -143,10 +147,47 @@ final class Fencing {
             settings.put(standbys.setting(""), null);
             return;
         }
+        checkClaims(reclaims, reclaims || !fence.target().isEmpty());
         gateway.fence().setSuperseded(false);
         if (fence.id() != 0) {
             settings.put(Fence.SETTING, null, fence.bytes());
         }
         LOG.info("takes writes again");
+    }
+
+    /// Fails unless the archive lets this cluster write.
+    ///
+    /// @param mayBeDown whether an archive that cannot be read counts as one without a successor
+    private void checkClaims(boolean reclaims, boolean mayBeDown) throws LogOperationException {
+        var call =
+                node.callClaims(claims -> {
+                    var own = claims.own();
+                    if (reclaims && claims.successor().isPresent()) {
+                        var _ =
+                                claims.claimNext(
+                                        new EpochClaim(
+                                                own.number() + 1,
+                                                Epoch.Cause.RESUMPTION,
+                                                own.holder(),
+                                                0,
+                                                node.address()),
+                                        EpochClaims.YieldTo.NOBODY);
+                    }
+                    claims.requireNoSuccessor();
+                    return claims.requireTimelines();
+                });
+        try {
+            if (call != null) {
+                var _ = call.await();
+            }
+        } catch (EpochClaims.TakenException e) {
+            throw SiteNode.refusal(EpochWatch.withWayBack(String.valueOf(e.getMessage())));
+        } catch (IOException e) {
+            if (!mayBeDown) {
+                throw SiteNode.refusal(
+                        "another cluster may have claimed the database (%s). If none has, add --force"
+                                .formatted(e.getMessage()));
+            }
+        }
     }
 }

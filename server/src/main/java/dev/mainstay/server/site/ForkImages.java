@@ -4,8 +4,9 @@ import dev.mainstay.consensus.DurableFiles;
 import dev.mainstay.consensus.LogPosition;
 import dev.mainstay.server.backup.StateImage;
 import dev.mainstay.server.follow.PullParts;
-import dev.mainstay.server.group.Timelines;
+import dev.mainstay.server.group.Epochs;
 import dev.mainstay.statemachine.Store;
+import dev.mainstay.statemachine.apply.Fence;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +35,8 @@ public record ForkImages(Path directory, long cluster, Supplier<Store> store)
     @Override
     public Path rewind(LogPosition fork) throws IOException {
         var image = checkpoint();
+        // Only under a fence have the entries after the fork changed nothing.
+        assert StateImage.setting(image, Fence.SETTING) != null : "no fence at " + fork;
         StateImage.rewind(image, fork.index().value(), fork.term());
         return image;
     }
@@ -54,7 +57,7 @@ public record ForkImages(Path directory, long cluster, Supplier<Store> store)
         var file =
                 directory.resolve(
                         "diverged-%d-%d.backup"
-                                .formatted(Timelines.of(now).number(), now.position().index()));
+                                .formatted(Epochs.of(now).timeline(), now.position().index()));
         var image = checkpoint();
         try (var parts = Files.list(image)) {
             long needed = reserveBytes + parts.mapToLong(part -> part.toFile().length()).sum();

@@ -6,7 +6,7 @@ import dev.mainstay.consensus.MembershipText;
 import dev.mainstay.server.follow.PrimaryPosition;
 import dev.mainstay.server.follow.Probe;
 import dev.mainstay.server.follow.PulledLog;
-import dev.mainstay.server.group.Timelines;
+import dev.mainstay.server.group.Epochs;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// 1. [#prepare] pauses the site's nodes, and finds the most advanced one. It needs a majority of
 ///    the voters, and changes nothing durable: a pause ends by itself.
-/// 2. [#commit] has that node append the [PromotionEntry].
+/// 2. [#commit] has that node make the [PromotionClaim], and append the [PromotionEntry].
 ///
 /// From then on the nodes need no coordinator. Each one that sees the entry at a fellow pulls the
 /// log up to it, and restarts as a member of the new Raft group ([SiteWatch]). So a crash leaves a
@@ -128,7 +128,7 @@ final class Promotion {
     /// Returns the address of a primary that another standby of the same primary has become; null
     /// if none answers.
     @Nullable String findSuccessor() {
-        var own = Timelines.of(node.gateway.store());
+        var own = Epochs.of(node.gateway.store());
         var others = new ArrayList<>(node.standbys());
         others.removeAll(SiteNode.addresses(site()));
         for (var answer : node.probeTwice(others).entrySet()) {
@@ -177,8 +177,10 @@ final class Promotion {
                 .max(
                         Comparator.comparing((Probe probe) ->
                                         !Objects.requireNonNull(probe.following()).isReplaceable())
-                                .thenComparingInt(probe -> probe.state().timelines().number())
-                                .thenComparingLong(probe -> probe.position().index()))
+                                .thenComparingInt(probe -> probe.state().epochs().timeline())
+                                .thenComparingLong(probe -> probe.position().index())
+                                // A node of release 0.4 names no epoch, and would claim none.
+                                .thenComparingLong(Probe::epoch))
                 .orElseThrow(() ->
                         SiteNode.refusal("no node of the standby has a copy of the data yet"));
     }
@@ -215,27 +217,36 @@ final class Promotion {
     ///
     /// @param isLossless whether the primary has just confirmed the fence that `best` has. The
     ///   fence alone proves nothing, because it may have been lifted since
-    Map<String, String> commit(Probe best, boolean isLossless) throws LogOperationException {
+    /// @param isForced whether to take the database from a cluster that has claimed it
+    Map<String, String> commit(Probe best, boolean isLossless, boolean isForced)
+            throws LogOperationException {
+        assert best.isPaused() && !isUnderWay : best;
+        assert answers.size() * 2 > surveyed.voters().size() : answers.keySet() + " of " + surveyed;
+        assert !isLossless || best.fence() != 0 : best;
         long term =
                 answers.values().stream()
                                 .mapToLong(probe -> probe.state().term())
                                 .reduce(successorTerm, Math::max)
                         + 1;
         var address = site().find(best.state().id()).orElseThrow().grpcAddress();
+        var request =
+                Map.of(
+                        "founders",
+                        MembershipText.format(site()),
+                        "term",
+                        Long.toString(term),
+                        "is_lossless",
+                        Boolean.toString(isLossless),
+                        "force",
+                        Boolean.toString(isForced));
+        var report = new HashMap<String, String>();
         try {
-            var _ =
-                    node.call(
-                            address,
-                            "Promote",
-                            Map.of(
-                                    "founders",
-                                    MembershipText.format(site()),
-                                    "term",
-                                    Long.toString(term),
-                                    "is_lossless",
-                                    Boolean.toString(isLossless)),
-                            CALL_TIMEOUT);
+            report.putAll(node.call(address, "Promote", request, CALL_TIMEOUT));
         } catch (LogOperationException e) {
+            if (String.valueOf(e.getMessage()).contains(PromotionClaim.TAKEN)) {
+                cancel();
+                throw e;
+            }
             throw SiteNode.refusal(
                     "the promotion may have begun, so repeat the command: " + e.getMessage());
         }
@@ -244,7 +255,7 @@ final class Promotion {
                         .map(Probe::primary)
                         .max(Comparator.comparingLong(PrimaryPosition::micros))
                         .orElseThrow();
-        var report = new HashMap<>(SiteService.describe(best.position(), primary));
+        report.putAll(SiteService.describe(best.position(), primary));
         report.put("node", best.state().id().name());
         report.put("is_lossless", Boolean.toString(isLossless));
         return report;

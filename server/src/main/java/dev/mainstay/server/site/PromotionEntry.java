@@ -6,13 +6,16 @@ import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.consensus.LogPosition;
 import dev.mainstay.consensus.Membership;
 import dev.mainstay.consensus.MembershipText;
+import dev.mainstay.server.archive.folder.EpochClaim;
 import dev.mainstay.server.follow.Founders;
 import dev.mainstay.server.gateway.CascadingReplicas;
 import dev.mainstay.server.gateway.MemberAnnouncements;
 import dev.mainstay.server.gateway.StandbyAddresses;
 import dev.mainstay.server.gateway.WriteFence;
 import dev.mainstay.server.group.ArchiveFork;
-import dev.mainstay.server.group.Timelines;
+import dev.mainstay.server.group.Epoch;
+import dev.mainstay.server.group.EpochSettings;
+import dev.mainstay.server.group.Epochs;
 import dev.mainstay.statemachine.apply.Fence;
 import dev.mainstay.statemachine.command.Command.PutSetting;
 import dev.mainstay.statemachine.command.CommandCodec;
@@ -33,17 +36,18 @@ import java.util.TreeMap;
 /// commits: the most advanced standby node appends it to its own entries, and the others pull it
 /// from there.
 ///
-/// The entry starts a timeline, names the [Founders], records the [ArchiveFork], lifts the old
-/// primary's fence, and replaces the old primary's cascading replicas and announcements by the
-/// site's own. Everything else in the state carries over as it is.
+/// The entry begins an epoch with a new timeline, names the [Founders], records the [ArchiveFork],
+/// lifts the old primary's fence, and replaces the old primary's cascading replicas and
+/// announcements by the site's own. Everything else in the state carries over as it is.
 ///
 /// @param founders the nodes of the standby cluster
-/// @param term higher than every term that the standby's nodes have seen
+/// @param claim the new epoch. Its rank is higher than every term that the standby's nodes have
+///   seen. Without a holder, the site begins a database of its own
 /// @param isLossless whether the state is known to have all commits of the old primary
 record PromotionEntry(
         long cluster,
         Membership founders,
-        long term,
+        EpochClaim claim,
         boolean isLossless,
         CascadingReplicas replicas) {
 
@@ -52,16 +56,25 @@ record PromotionEntry(
         var random = new SecureRandom();
         var at = state.position();
         var fence = WriteFence.Value.of(state);
-        long entryTerm = Math.max(term, at.term() + 1);
-        var timeline =
-                new Timelines.Timeline(
-                        random.nextLong() | 1,
-                        new LogPosition(at.term(), new LogIndex(at.index())),
-                        fence.id(),
-                        entryTerm);
+        long entryTerm = Math.max(claim.rank(), at.term() + 1);
+        var epochs =
+                Epochs.of(state)
+                        .then(
+                                new Epoch(
+                                        claim.number(),
+                                        Epoch.Cause.PROMOTION,
+                                        claim.holder(),
+                                        random.nextLong() | 1,
+                                        entryTerm,
+                                        Epoch.forkAfter(at),
+                                        fence.id()));
+        if (claim.holder() == 0) {
+            epochs = epochs.withDatabase(random.nextLong() | 1);
+        }
+        assert epochs.continues(Epochs.of(state), at.index()) : epochs + " at " + at;
         long idHigh = random.nextLong() | Long.MIN_VALUE;
         var commands = new ArrayList<byte[]>();
-        settings(state, timeline, micros)
+        settings(state, epochs, micros)
                 .forEach((name, value) -> {
                     var id = new TxnId(idHigh, commands.size());
                     var put =
@@ -79,11 +92,10 @@ record PromotionEntry(
     }
 
     /// Returns the settings to write; an empty value removes one.
-    private Map<String, Optional<byte[]>> settings(
-            ReadView state, Timelines.Timeline timeline, long micros) {
+    private Map<String, Optional<byte[]>> settings(ReadView state, Epochs epochs, long micros) {
         var settings = new TreeMap<String, Optional<byte[]>>();
         settings.put(Fence.SETTING, Optional.empty());
-        settings.put(Timelines.SETTING, text(Timelines.of(state).then(timeline).text()));
+        EpochSettings.of(epochs).forEach((name, value) -> settings.put(name, text(value)));
         settings.put(Founders.SETTING, text(MembershipText.format(founders)));
         settings.put(ArchiveFork.STATUS, Optional.empty());
         settings.put(ArchiveFork.SETTING, Optional.ofNullable(ArchiveFork.leaving(state, micros)));
@@ -98,7 +110,8 @@ record PromotionEntry(
         for (var address : SiteNode.addresses(founders)) {
             settings.put(new StandbyAddresses(cluster).setting(address), Optional.empty());
         }
-        var members = SiteIds.rename(founders, id -> SiteIds.promoted(id, timeline.id()));
+
+        var members = SiteIds.rename(founders, id -> SiteIds.promoted(id, epochs.timelineId()));
         for (var replica : members.replicas()) {
             var upstream = Objects.requireNonNull(members.upstreams().get(replica.id()));
             settings.put(
@@ -109,6 +122,8 @@ record PromotionEntry(
     }
 
     private static Optional<byte[]> text(String text) {
-        return Optional.of(text.getBytes(StandardCharsets.UTF_8));
+        return text.isEmpty()
+                ? Optional.empty()
+                : Optional.of(text.getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -11,8 +11,8 @@ import dev.mainstay.consensus.MembershipText;
 import dev.mainstay.consensus.ratis.RaftFiles;
 import dev.mainstay.server.follow.FollowFile;
 import dev.mainstay.server.follow.Following;
+import dev.mainstay.server.group.Epochs;
 import dev.mainstay.server.group.StoreDirectory;
-import dev.mainstay.server.group.Timelines;
 import dev.mainstay.statemachine.Store;
 import dev.mainstay.support.CrashPoint;
 import java.io.IOException;
@@ -47,16 +47,21 @@ public record RoleChange(
     private static final String STATE = FILE + ".state";
     private static final String SEPARATOR = "---\n";
 
+    public RoleChange {
+        assert following == null || voters.isEmpty() : member + " would both vote and pull";
+    }
+
     /// Returns the change of the node that is `standby` among the founders of the newest timeline.
     static RoleChange promoted(
             long cluster,
             MemberId standby,
             Membership founders,
-            Timelines timelines,
+            Epochs epochs,
             boolean keepsState) {
-        long timeline = timelines.current();
+        long timeline = epochs.timelineId();
         var self = SiteIds.promoted(standby, timeline);
         var members = SiteIds.rename(founders, id -> SiteIds.promoted(id, timeline));
+        assert members.find(self).isPresent() : standby + " is no founder: " + founders;
         var upstream = members.upstreams().get(self);
         return upstream == null
                 ? new RoleChange(
@@ -64,7 +69,7 @@ public record RoleChange(
                         cluster,
                         members.voters(),
                         null,
-                        timelines.promotions().getLast().term(),
+                        epochs.promotions().getLast().rank(),
                         keepsState)
                 : new RoleChange(
                         self,

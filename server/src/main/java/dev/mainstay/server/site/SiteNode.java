@@ -1,5 +1,6 @@
 package dev.mainstay.server.site;
 
+import com.google.common.net.HostAndPort;
 import dev.mainstay.consensus.LogOperationException;
 import dev.mainstay.consensus.LogOperationException.Kind;
 import dev.mainstay.consensus.Member;
@@ -7,13 +8,17 @@ import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.Membership;
 import dev.mainstay.consensus.ReplicatedLog;
 import dev.mainstay.server.admin.TextCalls;
+import dev.mainstay.server.archive.folder.ClaimCall;
 import dev.mainstay.server.config.NodeConfig;
+import dev.mainstay.server.follow.ArchiveSource;
 import dev.mainstay.server.follow.Following;
 import dev.mainstay.server.follow.LocalSource;
 import dev.mainstay.server.follow.Probe;
 import dev.mainstay.server.follow.PulledLog;
 import dev.mainstay.server.gateway.GroupGateway;
 import dev.mainstay.server.gateway.StandbyAddresses;
+import dev.mainstay.server.group.ArchiveFork;
+import dev.mainstay.server.group.Epochs;
 import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -115,6 +120,25 @@ public final class SiteNode {
         }
     }
 
+    String address() {
+        var own = config.advertise();
+        return HostAndPort.fromParts(own.host(), own.grpcPort()).toString();
+    }
+
+    /// Starts a call to the claims in this cluster's archive; null if it has none.
+    <T> @Nullable ClaimCall<T> callClaims(ClaimCall.Work<T> work) {
+        var following = pulled == null ? null : pulled.file().get();
+        try (var view = gateway.store().openReadView()) {
+            var url =
+                    following != null && following.followsArchive()
+                            ? ArchiveSource.parse(following.sources().getFirst()).url()
+                            : ArchiveFork.url(view);
+            return url.isEmpty()
+                    ? null
+                    : new ClaimCall<>(url, config.archive(), cluster, Epochs.of(view), work);
+        }
+    }
+
     ForkImages images() {
         return new ForkImages(config.directory(), cluster, gateway::store);
     }
@@ -122,6 +146,9 @@ public final class SiteNode {
     /// Records a change of this node's role, and restarts the node. Only the first change counts.
     synchronized void change(RoleChange change) throws IOException {
         if (!isChanging) {
+            // The node deletes its votes, so it could vote twice under its old id.
+            assert !change.member().equals(self) && change.cluster() == cluster
+                    : change + " of " + self;
             change.record(config.directory(), gateway.store());
             isChanging = true;
             restart.run();

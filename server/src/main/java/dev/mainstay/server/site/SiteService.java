@@ -10,7 +10,7 @@ import dev.mainstay.server.follow.PrimaryPosition;
 import dev.mainstay.server.gateway.CascadingReplicas;
 import dev.mainstay.server.gateway.GroupGateway;
 import dev.mainstay.server.gateway.WriteFence;
-import dev.mainstay.server.group.Timelines;
+import dev.mainstay.server.group.Epochs;
 import dev.mainstay.statemachine.mvcc.Position;
 import io.grpc.ServerServiceDefinition;
 import java.io.IOException;
@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 
@@ -131,11 +132,13 @@ public final class SiteService {
         var status = new HashMap<>(describe(own.position(), own.primary()));
         var role = gateway.isFenced() ? "fenced" : "primary";
         status.put("role", own.isStandby() ? "standby" : role);
-        status.put("timeline", Integer.toString(own.state().timelines().number()));
+        status.put("timeline", Integer.toString(own.state().epochs().timeline()));
         status.put(
                 "is_live",
                 Boolean.toString(
                         own.state().isLive() && !gateway.isStarting() && !node.isChanging()));
+        status.put("epoch", Long.toString(own.epoch()));
+        status.put("database", HexFormat.of().toHexDigits(own.database()));
         var pulled = node.pulled;
         status.put(
                 "archive_warning",
@@ -185,7 +188,7 @@ public final class SiteService {
         }
         return following.followsArchive()
                 ? new ArchiveTakeover(node, promotion, following, isForced(request)).run()
-                : promotion.commit(promotion.prepare(), false);
+                : promotion.commit(promotion.prepare(), false, isForced(request));
     }
 
     /// Fails if the primary goes on as a new cluster, which a standby takes for a lost primary.
@@ -205,7 +208,7 @@ public final class SiteService {
         if (gateway.isStandbyCluster()) {
             return new SiteSwitchover(node).run();
         }
-        if (Timelines.of(gateway.store()).current() == 0) {
+        if (Epochs.of(gateway.store()).timelineId() == 0) {
             throw SiteNode.refusal(
                     "this is the primary: run the command at the standby that is to take over");
         }
@@ -282,10 +285,10 @@ public final class SiteService {
                             + " is no primary of another site. Run the command at the site that is"
                             + " to become the standby");
         }
-        var theirs = primary.state().timelines();
+        var theirs = primary.state().epochs();
         boolean isSafe =
-                SiteWatch.supersedes(primary, own.state().timelines())
-                        || (own.isStandby() && theirs.equals(own.state().timelines()));
+                SiteWatch.supersedes(primary, own.state().epochs())
+                        || (own.isStandby() && theirs.hasTimelineOf(own.state().epochs()));
         if (!isSafe && !isForced) {
             throw SiteNode.refusal(
                     "that cluster has not taken over from this one. To replace this cluster's data"
@@ -300,7 +303,7 @@ public final class SiteService {
             throw SiteNode.refusal("this is a standby cluster: see mainstay site promote");
         }
         if (gateway.isFenced()) {
-            fencing.lift(gateway.fence().stored(), isForced(request));
+            fencing.lift(gateway.fence().stored(), isForced(request), isForced(request));
         }
         return DONE;
     }
@@ -324,15 +327,21 @@ public final class SiteService {
             throw SiteNode.refusal("this node belongs to another site");
         }
         var replicas = new CascadingReplicas(node.cluster, gateway::store);
-        var entry =
-                new PromotionEntry(
-                        node.cluster,
+        var log = node.standbyLog();
+        if (log.isPromoted()) {
+            return DONE;
+        }
+        boolean isLossless = text(request, "is_lossless").equals("true");
+        var made =
+                PromotionClaim.make(
+                        node,
                         founders,
                         Long.parseLong(text(request, "term")),
-                        text(request, "is_lossless").equals("true"),
-                        replicas);
-        node.standbyLog().promote(state -> entry.after(state, gateway.clock().micros()));
-        return DONE;
+                        isLossless,
+                        isForced(request));
+        var entry = new PromotionEntry(node.cluster, founders, made.claim(), isLossless, replicas);
+        log.promote(state -> entry.after(state, gateway.clock().micros()));
+        return Map.of("unclaimed", made.failure());
     }
 
     private Map<String, String> point(Map<String, String> request)
@@ -370,7 +379,7 @@ public final class SiteService {
     /// Undoes a switchover whose coordinator has promoted nothing.
     private Map<String, String> unfence(Map<String, String> request)
             throws LogOperationException, InterruptedException {
-        fencing.lift(fenceOf(request), true);
+        fencing.lift(fenceOf(request), true, false);
         return DONE;
     }
 }

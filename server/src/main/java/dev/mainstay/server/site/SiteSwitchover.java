@@ -46,7 +46,7 @@ record SiteSwitchover(SiteNode node) {
         } catch (LogOperationException e) {
             throw SiteNode.refusal(e.getMessage() + ". " + undo(fence));
         }
-        var report = new HashMap<>(promotion.commit(best, true));
+        var report = new HashMap<>(promotion.commit(best, true, false));
         report.put("old_primary", leader);
         return report;
     }

@@ -3,8 +3,8 @@ package dev.mainstay.server.site;
 import dev.mainstay.server.follow.Following;
 import dev.mainstay.server.follow.Probe;
 import dev.mainstay.server.gateway.GroupGateway;
+import dev.mainstay.server.group.Epochs;
 import dev.mainstay.server.group.SettingCache;
-import dev.mainstay.server.group.Timelines;
 import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.time.Duration;
@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
 /// is a leader.
 ///
 /// - A standby node that has applied its site's promotion becomes a member of the new group.
-/// - A primary asks its standbys. If one has a newer timeline, the primary fences itself. If that
-///   timeline began under the primary's own fence, nothing was lost, and the primary becomes a
+/// - A primary asks its standbys. If one has a higher epoch, the primary fences itself. If that
+///   epoch began under the primary's own fence, nothing was lost, and the primary becomes a
 ///   standby.
 /// - A member without a leader asks its fellow members, because it may have missed such a change.
 ///
@@ -47,7 +47,8 @@ public final class SiteWatch {
     /// The standbys that the durable state is known to name.
     private List<String> flushedStandbys;
 
-    private boolean hasWarned;
+    /// Volatile: written by [#check].
+    private volatile List<String> reasons = List.of();
 
     public SiteWatch(SiteNode node) {
         this.node = node;
@@ -58,12 +59,24 @@ public final class SiteWatch {
     }
 
     /// Returns whether a node's answer shows that its site has taken over from a history.
-    static boolean supersedes(Probe other, Timelines own) {
+    static boolean supersedes(Probe other, Epochs own) {
         var following = other.following();
-        var theirs = other.state().timelines();
+        var theirs = other.state().epochs();
+        if (theirs.origin() != own.origin() || theirs.hasTimelineOf(own)) {
+            return false;
+        }
+        assert !(theirs.outranks(own) && own.outranks(theirs)) : theirs + " and " + own;
+        // The numbers say nothing of a trial, a node of release 0.4, or a rival without a claim.
+        boolean areNumbered =
+                other.database() == own.databaseId(other.cluster())
+                        && other.epoch() != own.number();
         boolean isLater =
-                theirs.isNewerThan(own)
-                        || (!other.isStandby() && other.state().isLive() && theirs.outranks(own));
+                areNumbered
+                        ? other.epoch() > own.number()
+                        : theirs.isNewerThan(own)
+                                || (!other.isStandby()
+                                        && other.state().isLive()
+                                        && theirs.outranks(own));
         // A site that is giving up its own history for this one's proves nothing.
         return isLater && other.fence() == 0 && (following == null || !following.isReplaceable());
     }
@@ -76,6 +89,11 @@ public final class SiteWatch {
                 && successor() != null) {
             gateway.fence().setSuperseded(true);
         }
+    }
+
+    /// Returns why the cluster is fenced and what to do, for `ha.health`. Does not block.
+    public List<String> problems() {
+        return gateway.isFenced() ? reasons : List.of();
     }
 
     /// Returns whether [#check] has anything to do. Does not block, and never runs beside it.
@@ -108,26 +126,25 @@ public final class SiteWatch {
 
     private void joinPromotion() throws IOException, InterruptedException {
         var own = node.probeSelf();
-        var timelines = own.state().timelines();
+        var epochs = own.state().epochs();
         var deadline = Deadline.in(HAND_OVER);
         while (!deadline.hasPassed()
                 && node.probe(SiteNode.addresses(own.founders())).values().stream()
                         .anyMatch(other ->
                                 other.isStandby()
-                                        && !other.state().timelines().equals(timelines))) {
+                                        && !other.state().epochs().hasTimelineOf(epochs))) {
             Thread.sleep(POLL_MILLIS);
         }
         // A voter's state must fit the group's first configuration. A later copy may lack changes
         // of it.
         boolean isAtStart =
-                own.position().index()
-                        == timelines.promotions().getLast().fork().index().value() + 1;
+                own.position().index() == epochs.promotions().getLast().fork().index().value() + 1;
         node.change(
                 RoleChange.promoted(
                         node.cluster,
                         node.self,
                         own.founders(),
-                        timelines,
+                        epochs,
                         isAtStart || own.founders().isReplica(node.self)));
     }
 
@@ -135,6 +152,7 @@ public final class SiteWatch {
         long now = System.nanoTime();
         boolean isFenced = gateway.isFenced();
         askedNanos = now;
+        reasons = problems();
         if (!standbys.get().equals(flushedStandbys)) {
             // The next start must know whom to ask before it has replayed the log.
             flushedStandbys = standbys.get();
@@ -153,7 +171,7 @@ public final class SiteWatch {
             return null;
         }
         var answers = node.probe(standbys.get());
-        var own = Timelines.of(gateway.store());
+        var own = Epochs.of(gateway.store());
         return answers.values().stream()
                 .filter(other -> supersedes(other, own))
                 .findFirst()
@@ -169,25 +187,34 @@ public final class SiteWatch {
             }
             return;
         }
-        var next = successor.state().timelines().after(Timelines.of(gateway.store()));
+        var next = successor.state().epochs().after(Epochs.of(gateway.store()));
         if (next != null && fence.id() != 0 && next.fence() == fence.id()) {
+            assert gateway.store().position().lsn() <= successor.position().lsn()
+                    : "the state has changed under its fence: "
+                            + gateway.store().position()
+                            + ", "
+                            + successor;
             LOG.info("the other site has taken over, with all writes of this one");
             node.demote(standby ->
                     Following.standby(SiteNode.addresses(successor.founders()), standby.site()));
             return;
         }
         fencing.supersede();
-        if (!hasWarned && gateway.fence().stored().target().isEmpty()) {
-            hasWarned = true;
-            LOG.warn(
-                    "takes no more writes: a standby was promoted. To become its standby: mainstay"
-                            + " site follow {}",
-                    SiteNode.addresses(successor.founders()).getFirst());
+        if (reasons.isEmpty() && gateway.fence().stored().target().isEmpty()) {
+            var primary =
+                    successor.founders().members().isEmpty()
+                            ? successor.state().primary()
+                            : successor.founders();
+            reasons =
+                    List.of(
+                            "a standby was promoted. To become its standby: mainstay site follow "
+                                    + SiteNode.addresses(primary).getFirst());
+            LOG.warn("takes no more writes: {}", reasons.getFirst());
         }
     }
 
     private void checkFellows() throws IOException {
-        var own = Timelines.of(gateway.store());
+        var own = Epochs.of(gateway.store());
         var asStandby = SiteIds.demoted(node.self);
         for (var fellow :
                 node.probe(SiteNode.addresses(gateway.membership().without(node.self::equals)))
@@ -200,16 +227,16 @@ public final class SiteWatch {
                 return;
             }
             // This node has slept through a switch and the switch back, or its own promotion lost.
-            for (var id : List.of(asStandby, SiteIds.promoted(node.self, own.current()))) {
-                var timelines = fellow.state().timelines();
+            for (var id : List.of(asStandby, SiteIds.promoted(node.self, own.timelineId()))) {
+                var epochs = fellow.state().epochs();
                 if (theirs == null
                         && fellow.state().isLive()
-                        && !timelines.equals(own)
+                        && !epochs.hasTimelineOf(own)
                         && fellow.founders().find(id).isPresent()) {
                     node.images().saveDiverged();
                     node.change(
                             RoleChange.promoted(
-                                    node.cluster, id, fellow.founders(), timelines, false));
+                                    node.cluster, id, fellow.founders(), epochs, false));
                     return;
                 }
             }

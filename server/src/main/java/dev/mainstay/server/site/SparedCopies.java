@@ -9,9 +9,10 @@ import java.util.function.LongSupplier;
 /// The restored copies for which this node does not stop, because it has seen them begin while its
 /// own cluster served. Thread-safe.
 ///
-/// A cluster that was down or out of reach may have been given up. So a copy is spared only if it
-/// answers in its first seconds, and the cluster has had a leader without a break since before the
-/// restore. Nothing is stored: an operator who then stops the cluster has chosen the copy.
+/// Only a restore with neither `--copy` nor `--replace` needs this evidence. A cluster that was
+/// down or out of reach may have been given up. So a copy is spared only if it answers in its first
+/// seconds, and the cluster has had a leader without a break since before the restore. Nothing is
+/// stored: an operator who then stops the cluster has chosen the copy.
 final class SparedCopies {
 
     /// A longer time without a leader is a break. So is a pause of this process.
@@ -23,7 +24,7 @@ final class SparedCopies {
     private final LongSupplier clock;
     private final BooleanSupplier hasMajority;
 
-    /// Each copy is known by [SuccessorNotice#founded].
+    /// Each copy is known by [SuccessorNotice#rank].
     private final Set<Long> copies = new HashSet<>();
 
     private long ledSinceNanos;
@@ -49,19 +50,19 @@ final class SparedCopies {
     }
 
     /// Spares a copy, on this node's evidence or on a fellow member's.
-    synchronized void add(long founded) {
+    synchronized void add(long rank) {
         var _ = confirm();
-        copies.add(founded);
+        copies.add(rank);
     }
 
     /// Returns whether a copy is spared, which it may be from now on. May block.
     ///
     /// @param ageMillis see [SuccessorNotice]
-    boolean spares(long founded, long ageMillis) {
+    boolean spares(long rank, long ageMillis) {
         if (hasServedFor(ageMillis) && hasMajority.getAsBoolean()) {
-            add(founded);
+            add(rank);
         }
-        return contains(founded);
+        return contains(rank);
     }
 
     private synchronized boolean hasServedFor(long millis) {
@@ -69,8 +70,8 @@ final class SparedCopies {
         return now - ledNanos <= BREAK_NANOS && (now - ledSinceNanos) / 1_000_000 > millis;
     }
 
-    private synchronized boolean contains(long founded) {
-        return clock.getAsLong() - confirmedNanos <= OUTAGE_NANOS && copies.contains(founded);
+    private synchronized boolean contains(long rank) {
+        return clock.getAsLong() - confirmedNanos <= OUTAGE_NANOS && copies.contains(rank);
     }
 
     /// Forgets the copies if an outage has just ended, and returns the time.

@@ -2,12 +2,13 @@ package dev.mainstay.server.site;
 
 import com.google.common.hash.Hashing;
 import com.google.common.primitives.Longs;
-import dev.mainstay.server.group.Ancestry;
+import dev.mainstay.server.group.Epochs;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /// What a node of a restored or recovered cluster tells anyone who asks: that its cluster descends
 /// from others, and since when.
@@ -18,11 +19,12 @@ import java.util.Locale;
 /// has the family's data.
 ///
 /// @param member the id of the node that gives the notice
-/// @param founded see [Ancestry]
+/// @param rank see [Epochs#restoreRank]
+/// @param isReplacement whether the operator has said that the cluster replaces its ancestors
 /// @param ageMillis the time since the restore; [#ESTABLISHED] unless the restored cluster is in
 ///   the first seconds of its first run
 record SuccessorNotice(
-        String member, long founded, boolean isRecovery, long ageMillis, List<String> signatures) {
+        String member, long rank, boolean isReplacement, long ageMillis, List<String> signatures) {
 
     static final long ESTABLISHED = Long.MAX_VALUE;
 
@@ -42,32 +44,36 @@ record SuccessorNotice(
 
     /// @param secret empty if the cluster has none
     static SuccessorNotice of(
-            Ancestry ancestry, String secret, String member, long ageMillis, Question question) {
-        if (ancestry.clusters().isEmpty()) {
+            Epochs epochs, String secret, String member, long ageMillis, Question question) {
+        if (epochs.restores().isEmpty()) {
             return NONE;
         }
         var unsigned =
                 new SuccessorNotice(
-                        member, ancestry.founded(), ancestry.isRecovery(), ageMillis, List.of());
+                        member,
+                        epochs.restoreRank(),
+                        epochs.restores().getLast().cause().replacesCluster(),
+                        ageMillis,
+                        List.of());
         var signatures = new ArrayList<String>();
-        ancestry.clusters().forEach(id -> signatures.add(unsigned.sign(id.toString(), question)));
+        epochs.ancestors().forEach(id -> signatures.add(unsigned.sign(id.toString(), question)));
         if (!secret.isEmpty()) {
             signatures.add(unsigned.sign(secret, question));
         }
         return new SuccessorNotice(
-                member, unsigned.founded, unsigned.isRecovery, ageMillis, signatures);
+                member, unsigned.rank, unsigned.isReplacement, ageMillis, signatures);
     }
 
     /// Returns [#NONE] for any text that is no notice.
     static SuccessorNotice parse(String text) {
         var words = text.split(" ", -1);
-        var founded = words.length > 4 ? Longs.tryParse(words[1]) : null;
+        var rank = words.length > 4 ? Longs.tryParse(words[1]) : null;
         var age = words.length > 4 ? Longs.tryParse(words[3]) : null;
-        return founded == null || age == null
+        return rank == null || age == null
                 ? NONE
                 : new SuccessorNotice(
                         words[0],
-                        founded,
+                        rank,
                         Boolean.parseBoolean(words[2]),
                         age,
                         Arrays.stream(words).skip(4).toList());
@@ -78,7 +84,7 @@ record SuccessorNotice(
     }
 
     private String header() {
-        return member + " " + founded + " " + isRecovery + " " + ageMillis;
+        return member + " " + rank + " " + isReplacement + " " + ageMillis;
     }
 
     private String sign(String key, Question question) {
@@ -93,9 +99,9 @@ record SuccessorNotice(
     /// Returns whether the node claims to belong to a later cluster of the same family. Of two
     /// clusters, at most one succeeds the other. A shared ancestor is enough, because the backup
     /// may be older than `cluster`.
-    boolean succeeds(long cluster, Ancestry ancestry, Question question) {
-        return founded > ancestry.founded()
-                && ancestry.family(cluster).stream()
+    boolean succeeds(long cluster, Epochs epochs, Question question) {
+        return rank > epochs.restoreRank()
+                && Stream.concat(epochs.ancestors().stream(), Stream.of(cluster))
                         .anyMatch(id -> isSignedWith(id.toString(), question));
     }
 

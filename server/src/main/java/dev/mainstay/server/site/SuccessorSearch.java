@@ -3,7 +3,7 @@ package dev.mainstay.server.site;
 import com.google.common.net.HostAndPort;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.discovery.PeerClient;
-import dev.mainstay.server.group.Ancestry;
+import dev.mainstay.server.group.Epochs;
 import dev.mainstay.server.group.SettingCache;
 import dev.mainstay.server.site.SuccessorNotice.Question;
 import dev.mainstay.server.transport.NoticeRequest;
@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 /// Asks other nodes for a [SuccessorNotice] that concerns this node's cluster. Thread-safe.
 ///
 /// It asks at the addresses of the cluster's members and peers, and never a copy that runs
-/// elsewhere. At the address of a standby only a recovery counts, which is how a standby without a
-/// majority takes over.
+/// elsewhere. At the address of a standby only a declared replacement counts, such as the recovery
+/// by which a standby without a majority takes over.
 final class SuccessorSearch {
 
     /// How long a host that is down may delay a search.
@@ -44,14 +44,13 @@ final class SuccessorSearch {
     }
 
     final String ownAddress;
-    final SettingCache<Ancestry> ancestry;
+    final SettingCache<Epochs> epochs;
     private final SiteNode node;
 
     SuccessorSearch(SiteNode node) {
         this.node = node;
-        ancestry = new SettingCache<>(node.gateway::store, Ancestry::of);
-        var own = node.config.advertise();
-        ownAddress = HostAndPort.fromParts(own.host(), own.grpcPort()).toString();
+        epochs = new SettingCache<>(node.gateway::store, Epochs::of);
+        ownAddress = node.address();
     }
 
     List<String> standbys() {
@@ -72,7 +71,8 @@ final class SuccessorSearch {
             questions.add(() -> ask(address, fellows));
         }
         for (var address : standbys()) {
-            questions.add(() -> ask(address, fellows).filter(claim -> claim.notice.isRecovery()));
+            questions.add(
+                    () -> ask(address, fellows).filter(claim -> claim.notice.isReplacement()));
         }
         for (var peer : node.config.cluster().peers()) {
             questions.add(() -> grpcAddress(peer).flatMap(address -> ask(address, members)));
@@ -139,7 +139,7 @@ final class SuccessorSearch {
             boolean isFellow =
                     node.gateway.membership().members().stream()
                             .anyMatch(member -> member.id().toString().equals(notice.member()));
-            return !isFellow && notice.succeeds(node.cluster, ancestry.get(), question)
+            return !isFellow && notice.succeeds(node.cluster, epochs.get(), question)
                     ? Optional.of(new Claim(question, notice))
                     : Optional.empty();
         } catch (IOException _) {

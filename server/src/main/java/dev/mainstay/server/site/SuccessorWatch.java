@@ -85,15 +85,14 @@ public final class SuccessorWatch {
 
     /// Returns the text of this node's own notice. Does not block.
     public String notice(String nonce) {
-        var ancestry = search.ancestry.get();
+        var epochs = search.epochs.get();
         long ranMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos);
         long ageMillis =
                 createsCluster && ranMillis < BEGINNING.toMillis()
-                        ? Math.max(ranMillis, System.currentTimeMillis() - ancestry.founded())
+                        ? Math.max(ranMillis, System.currentTimeMillis() - epochs.restoreRank())
                         : SuccessorNotice.ESTABLISHED;
         var question = new Question(search.ownAddress, nonce);
-        return SuccessorNotice.of(
-                        ancestry, secret.text(), node.self.toString(), ageMillis, question)
+        return SuccessorNotice.of(epochs, secret.text(), node.self.toString(), ageMillis, question)
                 .text();
     }
 
@@ -203,12 +202,13 @@ public final class SuccessorWatch {
             var notice = claim.get().notice();
             var copy =
                     Map.of(
-                            "founded", Long.toString(notice.founded()),
+                            "founded", Long.toString(notice.rank()),
                             "age", Long.toString(notice.ageMillis()));
-            if (notice.isRecovery() || askVoters(voters, SPARES, copy, timeout).join().isEmpty()) {
+            if (notice.isReplacement()
+                    || askVoters(voters, SPARES, copy, timeout).join().isEmpty()) {
                 return claim.get().address();
             }
-            spared.add(notice.founded());
+            spared.add(notice.rank());
         }
         return null;
     }
@@ -222,7 +222,7 @@ public final class SuccessorWatch {
                             .formatted(claim.address()));
             return false;
         }
-        if (!notice.isRecovery() && spared.spares(notice.founded(), notice.ageMillis())) {
+        if (!notice.isReplacement() && spared.spares(notice.rank(), notice.ageMillis())) {
             ignored.add(
                     "a restored copy of this cluster runs at %s, where clients may take it for a member: stop one of the two clusters"
                             .formatted(claim.address()));

@@ -1,10 +1,11 @@
 /// A second site: promoting a standby cluster, switching between the sites, and fencing an old
 /// primary. `server.follow` does the replication. Start at [SiteService].
 ///
-/// - On a standby: [Promotion] with its [PromotionEntry]. [SiteSwitchover] and [ArchiveTakeover]
-///   add the steps of a planned switch, and those of a standby that follows an archive.
-/// - On a primary: [Fencing], and [SiteWatch], which notices that another site has taken over.
-///   [CopyWatch] reports a standby or replica that is down.
+/// - On a standby: [Promotion] with its [PromotionClaim] and [PromotionEntry]. [SiteSwitchover] and
+///   [ArchiveTakeover] add the steps of a planned switch, and those of a standby that follows an
+///   archive.
+/// - On a primary: [Fencing], and [SiteWatch] and [EpochWatch], which find a higher epoch at a
+///   standby or in the archive. [CopyWatch] reports a standby or replica that is down.
 /// - On every node: [SuccessorWatch] stops the node once a restore or a recovery has replaced its
 ///   cluster. [SuccessorSearch] asks for a [SuccessorNotice], the [ClusterSecret] proves the
 ///   notice, and [SparedCopies] tells a trial from a replacement.

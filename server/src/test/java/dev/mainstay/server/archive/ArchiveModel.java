@@ -128,7 +128,7 @@ final class ArchiveModel {
     void observe(Run run, long retentionMicros) throws IOException {
         horizon = run.ended - retentionMicros;
         for (var path : ArchiveDamage.files(root)) {
-            if (seen.add(path)) {
+            if (!path.startsWith("epochs/") && seen.add(path)) {
                 var timeline =
                         timelines.computeIfAbsent(
                                 path.substring(0, path.indexOf('/')),
@@ -256,10 +256,20 @@ final class ArchiveModel {
                 .anyMatch(timeline -> timeline.history.stepOf(copy) >= 0);
     }
 
-    /// Returns whether a timeline has certainly gone on beside the newest.
+    /// Returns whether a later cluster has claimed the database of a timeline.
+    private boolean hasLostItsDatabase(Timeline old) {
+        return timelines.values().stream()
+                .anyMatch(later ->
+                        later.createdBy > old.createdBy
+                                && !later.cluster.equals(old.cluster)
+                                && later.cluster.database() == old.cluster.database());
+    }
+
+    /// Returns whether a timeline has certainly gone on beside the newest, with the right to.
     private boolean hasRunBeside(Timeline other) {
         return !other.equals(newest())
                 && !other.cluster.isFenced()
+                && !hasLostItsDatabase(other)
                 && other.writtenAfter > Math.max(newest().createdBy, horizon);
     }
 

@@ -7,6 +7,8 @@ import dev.mainstay.server.archive.ModelHistory.Copy;
 import dev.mainstay.server.archive.SimulatedCluster.World;
 import dev.mainstay.server.archive.folder.ArchiveFolder;
 import dev.mainstay.server.archive.folder.BackupManifest;
+import dev.mainstay.server.archive.folder.EpochClaim;
+import dev.mainstay.server.archive.folder.EpochClaims;
 import dev.mainstay.server.archive.recovery.ArchiveRestore;
 import dev.mainstay.server.archive.recovery.ArchiveVerification;
 import dev.mainstay.server.archive.recovery.RecoveryPlan;
@@ -20,6 +22,8 @@ import dev.mainstay.server.cli.terminal.FileErrors;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.ConfigLoader;
 import dev.mainstay.server.follow.ArchiveStandby;
+import dev.mainstay.server.group.Epoch;
+import dev.mainstay.server.group.Epochs;
 import dev.mainstay.server.site.PromotionSteps;
 import dev.mainstay.statemachine.mvcc.Position;
 import java.io.IOException;
@@ -251,7 +255,8 @@ final class ArchiveSimulation implements RecoveryProgress, AutoCloseable {
                                 cluster.history().last().index(),
                                 status.failures().problem()));
         if (!hasHadStorm && damage.count() == 0) {
-            assertThat(status.failures().problem()).isEmpty();
+            assertThat(status.failures().problem())
+                    .matches(cluster.equals(primary) ? "" : "|.* has claimed epoch .*");
         }
     }
 
@@ -303,7 +308,21 @@ final class ArchiveSimulation implements RecoveryProgress, AutoCloseable {
         count(primary.isFenced() ? "switches" : "failovers");
         note("promotes a standby, " + (primary.isFenced() ? "as planned" : "by force"));
         standby = null;
-        takeOver(next, next::promote);
+        promote(next);
+    }
+
+    /// Promotes by force. The claim takes a way on which S3 does not fail.
+    private void promote(SimulatedCluster next) throws IOException {
+        var own = Epochs.of(next.store());
+        var wanted =
+                new EpochClaim(
+                        own.number() + 1, Epoch.Cause.PROMOTION, world.clock().get(), 0, "n0:2");
+        try (var plain = ArchiveFiles.open("file://" + root, world.config().archive())) {
+            var claim =
+                    new EpochClaims(plain, next.id(), own)
+                            .claimNext(wanted, EpochClaims.YieldTo.NOBODY);
+            takeOver(next, () -> next.promote(claim));
+        }
     }
 
     /// Replaces the primary, which sometimes goes on running.
@@ -505,7 +524,7 @@ final class ArchiveSimulation implements RecoveryProgress, AutoCloseable {
             var next = new SimulatedCluster(world, archiveStandby.cluster(), false, image, history);
             next.keep(archiveStandby.pulled());
             dropArchiveStandby();
-            takeOver(next, next::promote);
+            promote(next);
         }
     }
 

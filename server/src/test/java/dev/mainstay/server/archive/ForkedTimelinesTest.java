@@ -8,6 +8,7 @@ import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.server.archive.folder.ArchiveReader;
 import dev.mainstay.server.archive.folder.ArchivedTimeline;
 import dev.mainstay.server.archive.folder.LogPoint;
+import dev.mainstay.server.archive.folder.TimelineEpoch;
 import dev.mainstay.server.archive.folder.TimelineHistory;
 import dev.mainstay.server.archive.folder.TimelineTree;
 import dev.mainstay.server.archive.recovery.ArchiveRestore;
@@ -196,6 +197,24 @@ class ForkedTimelinesTest implements RecoveryProgress {
     }
 
     @Test
+    void aClaimedEpoch_decidesBetweenClustersThatRanSideBySide_whateverTheirClocksSay()
+            throws IOException {
+        var west = kept(east.copy());
+        clock.addAndGet(-TimeUnit.HOURS.toMicros(2));
+        west.promote();
+        west.commitAndShip('b');
+        east.commitAndShip('x');
+        new TimelineEpoch(7, 1, false).write(east.timeline());
+        new TimelineEpoch(7, 2, false).write(west.timeline());
+        assertRefused(NEWEST, "their clusters ran side by side");
+
+        new TimelineEpoch(7, 2, true).write(west.timeline());
+        assertThat(restore(null, NEWEST)).isEqualTo("ab");
+        new TimelineEpoch(7, 3, true).write(east.timeline());
+        assertThat(restore(null, NEWEST)).isEqualTo("ax");
+    }
+
+    @Test
     void aLostSegment_doesNotTurnAnAmbiguousLsn_intoTheOtherTimelinesState() throws IOException {
         var west = kept(east.copy());
         east.commit('x');
@@ -230,6 +249,8 @@ class ForkedTimelinesTest implements RecoveryProgress {
         west.commitAndShip('b');
         clock.addAndGet(error);
         var later = east.commitAndShip('y');
+        new TimelineEpoch(7, 2, true).write(west.timeline());
+        new TimelineEpoch(7, 3, true).write(east.timeline());
 
         assertRefused(time(beside), "may mean different states");
         assertRefused(time(later), "may mean different states");

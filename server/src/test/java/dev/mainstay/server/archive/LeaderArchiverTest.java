@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.mainstay.server.archive.SimulatedCluster.World;
 import dev.mainstay.server.archive.folder.ArchiveFolder;
 import dev.mainstay.server.archive.folder.ArchiveReader;
+import dev.mainstay.server.archive.folder.EpochClaim;
+import dev.mainstay.server.archive.folder.EpochClaims;
 import dev.mainstay.server.archive.recovery.RecoveryPlan;
 import dev.mainstay.server.archive.recovery.RecoveryProgress;
 import dev.mainstay.server.archive.recovery.RecoveryTarget;
@@ -13,6 +15,8 @@ import dev.mainstay.server.archive.store.ArchiveFiles;
 import dev.mainstay.server.archive.store.TransferMonitor;
 import dev.mainstay.server.config.ArchiveAccess;
 import dev.mainstay.server.config.ConfigLoader;
+import dev.mainstay.server.group.Epoch;
+import dev.mainstay.server.group.Epochs;
 import dev.mainstay.server.site.PromotionSteps;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
@@ -38,6 +43,7 @@ class LeaderArchiverTest implements RecoveryProgress {
     private final Random random = new Random(1);
     private final List<String> said = new ArrayList<>();
     private ArchiveFiles files;
+    private World world;
     private SimulatedCluster cluster;
 
     @Override
@@ -61,7 +67,7 @@ class LeaderArchiverTest implements RecoveryProgress {
         var config = ConfigLoader.load(Files.write(folder.resolve("node.conf"), lines));
         Files.createDirectories(config.directory());
         files = ArchiveFiles.open("file://" + folder.resolve("archive"), ArchiveAccess.DEFAULT);
-        var world = new World(folder, clock, config, settings(files.url()));
+        world = new World(folder, clock, config, settings(files.url()));
         cluster = new SimulatedCluster(world, 7, false, world.newDirectory(), new ModelHistory());
         cluster.elect();
         backUp();
@@ -121,6 +127,41 @@ class LeaderArchiverTest implements RecoveryProgress {
         var _ = RecoveryPlan.of(files, null, RecoveryTarget.NEWEST, this);
         assertThat(said).isEmpty();
         assertThat(findUnread()).isEmpty();
+    }
+
+    private Optional<EpochClaim> successorOf(SimulatedCluster other) throws IOException {
+        return new EpochClaims(files, other.id(), Epochs.of(other.store())).successor();
+    }
+
+    @Test
+    void ofTwoSitesThatWerePromotedWithoutTheArchive_theFirstToReachItWins() throws IOException {
+        try (var first = cluster.newStandby();
+                var second = cluster.newStandby()) {
+            first.promote(new EpochClaim(2, Epoch.Cause.PROMOTION, 10, 0, ""));
+            second.promote(new EpochClaim(2, Epoch.Cause.PROMOTION, 11, 0, ""));
+            first.runLeader();
+            second.runLeader();
+
+            assertThat(successorOf(first)).isEmpty();
+            assertThat(successorOf(second)).isPresent();
+            assertThat(successorOf(cluster)).isPresent();
+            assertThat(second.status().timeline()).isEmpty();
+        }
+    }
+
+    @Test
+    void anEmptyCluster_underTheIdOfAnEarlierOne_isAnotherDatabase() throws IOException {
+        var _ =
+                new EpochClaims(files, 7, Epochs.NONE)
+                        .create(new EpochClaim(2, Epoch.Cause.PROMOTION, 10, 0, ""));
+        try (var empty =
+                new SimulatedCluster(world, 7, false, world.newDirectory(), new ModelHistory())) {
+            empty.elect();
+            empty.runLeader();
+
+            assertThat(empty.status().isOpen()).isTrue();
+            assertThat(successorOf(empty)).isEmpty();
+        }
     }
 
     /// Returns why a standby with the cluster's present state would not be promoted.

@@ -12,6 +12,7 @@ import dev.mainstay.consensus.MemberStatus;
 import dev.mainstay.consensus.Membership;
 import dev.mainstay.consensus.ReplicatedLog;
 import dev.mainstay.server.archive.ModelHistory.State;
+import dev.mainstay.server.archive.folder.EpochClaim;
 import dev.mainstay.server.archive.store.TransferMonitor;
 import dev.mainstay.server.backup.StateImage;
 import dev.mainstay.server.config.ArchiveAccess;
@@ -23,6 +24,7 @@ import dev.mainstay.server.gateway.Outcome;
 import dev.mainstay.server.gateway.Readiness;
 import dev.mainstay.server.gateway.WriteFence;
 import dev.mainstay.server.group.ArchiveFork;
+import dev.mainstay.server.group.Epochs;
 import dev.mainstay.server.site.PromotionSteps;
 import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.apply.Fence;
@@ -75,6 +77,7 @@ final class SimulatedCluster implements AutoCloseable {
 
     private final World world;
     private final long id;
+    private final long database;
     private final boolean isTrial;
     private final Store store;
     private final ModelHistory history;
@@ -101,6 +104,7 @@ final class SimulatedCluster implements AutoCloseable {
         this.isTrial = isTrial;
         this.history = history;
         store = StateImage.open(image);
+        database = Epochs.of(store).databaseId(id);
         state = new ArchiveState(gateway, () -> Instant.EPOCH.plus(nowMicros(), ChronoUnit.MICROS));
         member = new MemberArchiver(gateway, raft, state, world.config);
         leader = newLeader();
@@ -111,6 +115,10 @@ final class SimulatedCluster implements AutoCloseable {
 
     long id() {
         return id;
+    }
+
+    long database() {
+        return database;
     }
 
     Store store() {
@@ -174,8 +182,8 @@ final class SimulatedCluster implements AutoCloseable {
         }
     }
 
-    void promote() {
-        var entry = PromotionSteps.entry(store, id, ALONE, nowMicros());
+    void promote(EpochClaim claim) {
+        var entry = PromotionSteps.entry(store, id, ALONE, claim, nowMicros());
         append(entry, Collections.nCopies(entry.decode().commands().size(), history.last().rows()));
         elect();
     }

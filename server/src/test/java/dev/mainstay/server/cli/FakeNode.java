@@ -6,6 +6,7 @@ import dev.mainstay.consensus.Role;
 import dev.mainstay.server.admin.http.HttpPort;
 import dev.mainstay.server.admin.http.StandingGateway;
 import dev.mainstay.server.backup.InitialState;
+import dev.mainstay.server.backup.NextEpoch;
 import dev.mainstay.server.cli.start.BootstrapOptions;
 import dev.mainstay.server.cli.start.NodeStarter;
 import dev.mainstay.server.cli.start.StartRefused;
@@ -45,7 +46,8 @@ public final class FakeNode implements NodeStarter {
     }
 
     @Override
-    public boolean recover(Path dataDirectory, BootstrapOptions bootstrap, Consent consent)
+    public boolean recover(
+            Path dataDirectory, BootstrapOptions bootstrap, NextEpoch next, Consent consent)
             throws IOException {
         if (!consent.isGiven(new Survivor(1, 7, 0))) {
             return false;

@@ -6,7 +6,7 @@ import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.server.archive.folder.ArchiveReader;
 import dev.mainstay.server.backup.StateImage;
 import dev.mainstay.server.config.ArchiveAccess;
-import dev.mainstay.server.group.Timelines;
+import dev.mainstay.server.group.Epochs;
 import dev.mainstay.statemachine.Store;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -122,8 +122,8 @@ public final class ArchiveStandby implements AutoCloseable {
         }
     }
 
-    private void rewind(Timelines history) {
-        var fork = Objects.requireNonNull(history.after(Timelines.of(store))).fork();
+    private void rewind(Epochs history) {
+        var fork = Objects.requireNonNull(history.after(Epochs.of(store))).fork();
         var _ = store.flush();
         store.close();
         StateImage.rewind(image, fork.index().value(), fork.term());

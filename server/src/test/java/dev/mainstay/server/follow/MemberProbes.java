@@ -2,7 +2,7 @@ package dev.mainstay.server.follow;
 
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.Membership;
-import dev.mainstay.server.group.Timelines;
+import dev.mainstay.server.group.Epochs;
 import dev.mainstay.statemachine.mvcc.Position;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCalls;
@@ -13,7 +13,7 @@ public final class MemberProbes {
     private MemberProbes() {}
 
     public static ServerServiceDefinition service(long cluster, MemberId self) {
-        var state = new SourceState(self, true, 1, self, Membership.NONE, Timelines.NONE);
+        var state = new SourceState(self, true, 1, self, Membership.NONE, Epochs.NONE);
         var probe =
                 new Probe(
                         cluster,
@@ -27,7 +27,9 @@ public final class MemberProbes {
                         0,
                         null,
                         Membership.NONE,
-                        "");
+                        "",
+                        cluster,
+                        1);
         return ServerServiceDefinition.builder(FollowProtocol.SERVICE)
                 .addMethod(
                         FollowProtocol.PROBE,

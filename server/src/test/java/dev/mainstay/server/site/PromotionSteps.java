@@ -3,8 +3,9 @@ package dev.mainstay.server.site;
 import dev.mainstay.consensus.CommittedEntry;
 import dev.mainstay.consensus.Membership;
 import dev.mainstay.server.archive.folder.ArchiveReader;
+import dev.mainstay.server.archive.folder.EpochClaim;
 import dev.mainstay.server.gateway.CascadingReplicas;
-import dev.mainstay.server.group.Timelines;
+import dev.mainstay.server.group.Epochs;
 import dev.mainstay.statemachine.Store;
 import java.io.IOException;
 
@@ -17,14 +18,15 @@ public final class PromotionSteps {
     public static String findUnread(ArchiveReader archive, Store store, boolean isReplaceable)
             throws IOException {
         return ArchiveTakeover.findUnread(
-                archive, store.position().index(), Timelines.of(store), isReplaceable);
+                archive, store.position().index(), Epochs.of(store), isReplaceable);
     }
 
     /// Returns the log entry that promotes a state.
-    public static CommittedEntry entry(Store store, long cluster, Membership site, long micros) {
+    public static CommittedEntry entry(
+            Store store, long cluster, Membership site, EpochClaim claim, long micros) {
         try (var view = store.openReadView()) {
             var replicas = new CascadingReplicas(cluster, () -> store);
-            return new PromotionEntry(cluster, site, 0, false, replicas).after(view, micros);
+            return new PromotionEntry(cluster, site, claim, false, replicas).after(view, micros);
         }
     }
 }

@@ -117,6 +117,14 @@ public record ArchivedTimeline(
         return folder.clusterId() == other.folder.clusterId();
     }
 
+    /// Returns whether this timeline's cluster has claimed a higher epoch of the database of
+    /// `other`. The methods below relate the timelines that no claim orders.
+    public boolean hasClaimOver(ArchivedTimeline other) {
+        var own = history.epoch();
+        var theirs = other.history.epoch();
+        return own != null && theirs != null && own.supersedes(theirs);
+    }
+
     /// Returns whether this timeline may hold the same database as `other`. It may if the two,
     /// their parents or their roots have a cluster in common. The roots alone would not do: they
     /// differ below a timeline that names no parent, because 0.3 has written it or its history is

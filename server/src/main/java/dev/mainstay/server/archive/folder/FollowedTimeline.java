@@ -57,7 +57,8 @@ public record FollowedTimeline(TimelineTree tree, ArchivedTimeline timeline) {
                         other.hasClusterOf(timeline)
                                 ? counts(other, timeline)
                                 : !other.folder().isTrial())
-                .filter(other -> other.mayShareDatabaseWith(timeline))
+                .filter(other ->
+                        other.hasClaimOver(timeline) || other.mayShareDatabaseWith(timeline))
                 .filter(other -> !tree.supersedes(timeline, other))
                 .toList();
     }
@@ -82,8 +83,11 @@ public record FollowedTimeline(TimelineTree tree, ArchivedTimeline timeline) {
             boolean isAhead =
                     rival.untilMicros()
                             > timeline.untilMicros() + TimeUnit.MICROSECONDS.convert(silence);
-            // The last condition holds without the clocks, one of which may have been wrong.
-            if (hasEndedBefore || isAhead || rival.beganAfterEndOf(timeline)) {
+            // The times only add refusals for rivals without a claim.
+            if (rival.hasClaimOver(timeline)
+                    || rival.beganAfterEndOf(timeline)
+                    || hasEndedBefore
+                    || isAhead) {
                 throw new IOException(
                         rival.hasClusterOf(timeline)
                                 ? "the cluster now archives into another timeline. To go on: mainstay site follow %s#%s"

@@ -22,14 +22,16 @@ import org.jspecify.annotations.Nullable;
 /// @param leftLsn the LSN at which `ha.archive` last ceased to name this archive; -1 if it never
 ///   did
 /// @param isRecorded whether the timeline has recorded its beginning
+/// @param epoch null if only releases up to 0.4 have written the timeline
 public record TimelineHistory(
         @Nullable Parent parent,
         Map<String, Progress> earlier,
         long fencedLsn,
         long leftLsn,
-        boolean isRecorded) {
+        boolean isRecorded,
+        @Nullable TimelineEpoch epoch) {
 
-    private static final String FOLDER = "history";
+    static final String FOLDER = "history";
 
     /// Holds the promotions that the cluster's state names, for a standby.
     private static final String PROMOTIONS = "promotions";
@@ -98,7 +100,13 @@ public record TimelineHistory(
                 leftLsn = Math.max(leftLsn, Long.parseLong(left.group(1)));
             }
         }
-        return new TimelineHistory(parent, earlier, fencedLsn, leftLsn, names.contains(PROMOTIONS));
+        return new TimelineHistory(
+                parent,
+                earlier,
+                fencedLsn,
+                leftLsn,
+                names.contains(PROMOTIONS),
+                TimelineEpoch.find(names));
     }
 
     /// Records the beginning of a new timeline, before anything is archived in it.

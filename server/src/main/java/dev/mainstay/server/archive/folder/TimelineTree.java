@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// All timelines of an archive at one moment. It knows which has taken over from which, and never
-/// guesses between two clusters that ran side by side.
+/// All timelines of an archive at one moment. The higher claim decides which has taken over from
+/// which. Without claims, the tree never guesses between two clusters that ran side by side.
 public final class TimelineTree {
     private final ArchiveFiles files;
     private final Map<String, ArchivedTimeline> timelines = new LinkedHashMap<>();
@@ -80,7 +80,7 @@ public final class TimelineTree {
 
     /// Returns whether two timelines are known to hold the same database.
     public boolean areRelated(ArchivedTimeline later, ArchivedTimeline earlier) {
-        if (later.root().equals(earlier.root())) {
+        if (later.hasClaimOver(earlier) || later.root().equals(earlier.root())) {
             return true;
         }
         var first = lineage(later).parts().getLast().timeline();
@@ -89,14 +89,25 @@ public final class TimelineTree {
 
     /// Returns whether the cluster of `later` has taken over from that of `earlier`.
     public boolean supersedes(ArchivedTimeline later, ArchivedTimeline earlier) {
+        return later.hasClaimOver(earlier)
+                || (!earlier.hasClaimOver(later) && hasEndedBefore(earlier, later));
+    }
+
+    /// Returns whether the cluster of `earlier` had stopped when `later` went on with its data. A
+    /// claim does not show that.
+    public boolean hasEndedBefore(ArchivedTimeline earlier, ArchivedTimeline later) {
         return later.beganAfterEndOf(earlier) && areRelated(later, earlier);
     }
 
     /// Returns those of `some` that none of the others supersedes.
     public List<ArchivedTimeline> current(List<ArchivedTimeline> some) {
-        return some.stream()
-                .filter(timeline -> some.stream().noneMatch(other -> supersedes(other, timeline)))
-                .toList();
+        var current =
+                some.stream()
+                        .filter(timeline ->
+                                some.stream().noneMatch(other -> supersedes(other, timeline)))
+                        .toList();
+        // Claims and a timeline without one can form a circle.
+        return current.isEmpty() ? some : current;
     }
 
     /// Returns the one of `some` that supersedes all the others, and throws if there is none.

@@ -9,6 +9,7 @@
 /// - [TimelineHistory] says how a timeline began, and makes an [ArchivedTimeline] of its listing.
 ///   [TimelineTree] relates all of them. A [Lineage] joins a timeline to its ancestors, and its
 ///   [StoredSegment]s end at the forks.
+/// - [EpochClaims] say which cluster may write, and [TimelineEpoch] ties a timeline to them.
 /// - [ArchiveReader] reads the [FollowedTimeline] of a standby.
 @NullMarked
 package dev.mainstay.server.archive.folder;

@@ -171,8 +171,8 @@ record TimelineChoice(
 
     private boolean isSupersededAt(ArchivedTimeline timeline, long micros) {
         return candidates.stream()
-                .anyMatch(
-                        other -> tree.supersedes(other, timeline) && other.beganMicros() <= micros);
+                .anyMatch(other ->
+                        tree.hasEndedBefore(timeline, other) && other.beganMicros() <= micros);
     }
 
     private static boolean hasBegun(ArchivedTimeline timeline, RecoveryTarget target) {

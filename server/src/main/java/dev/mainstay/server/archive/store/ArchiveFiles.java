@@ -13,6 +13,7 @@ import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
@@ -126,6 +127,19 @@ public final class ArchiveFiles implements AutoCloseable {
                     }
                     chunks.finish();
                 });
+    }
+
+    /// Writes a line of text as a file, unless the file exists. The text is not encrypted, so it
+    /// stays readable when the key changes.
+    public void createText(String name, String text) throws IOException {
+        store.putIfAbsent(name, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /// Reads a file of [#createText].
+    public String readText(String name) throws IOException {
+        try (var in = store.get(name)) {
+            return new String(in.readNBytes(BUFFER_BYTES), StandardCharsets.UTF_8);
+        }
     }
 
     /// Returns the key for writing a file: the form of the key that its top folder's marker has.

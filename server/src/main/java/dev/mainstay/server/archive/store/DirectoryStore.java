@@ -7,6 +7,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -36,6 +37,16 @@ final class DirectoryStore implements ObjectStore {
 
     @Override
     public void put(String name, ArchiveFiles.Content content) throws IOException {
+        write(name, content, true);
+    }
+
+    @Override
+    public void putIfAbsent(String name, byte[] content) throws IOException {
+        write(name, out -> out.write(content), false);
+    }
+
+    private void write(String name, ArchiveFiles.Content content, boolean replaces)
+            throws IOException {
         var target = root.resolve(name);
         var folder = Objects.requireNonNull(target.getParent());
         var top = root.resolve(name.substring(0, name.indexOf('/')));
@@ -56,10 +67,32 @@ final class DirectoryStore implements ObjectStore {
                 content.writeTo(new SteadyOutput(file));
                 file.force(true);
             }
-            Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
+            if (replaces) {
+                Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
+            } else {
+                linkIfAbsent(temporary, target);
+            }
             DurableFiles.syncDirectory(folder);
         } finally {
             Files.deleteIfExists(temporary);
+        }
+    }
+
+    /// Publishes a file by a hard link, which is atomic on NFS too. A file system without links
+    /// gets an exclusive create, whose content arrives a moment after its name.
+    private static void linkIfAbsent(Path temporary, Path target) throws IOException {
+        try {
+            try {
+                Files.createLink(target, temporary);
+            } catch (FileSystemException | UnsupportedOperationException _) {
+                Files.write(
+                        target,
+                        Files.readAllBytes(temporary),
+                        StandardOpenOption.CREATE_NEW,
+                        StandardOpenOption.SYNC);
+            }
+        } catch (FileAlreadyExistsException _) {
+            // The caller reads what the faster writer has stored.
         }
     }
 

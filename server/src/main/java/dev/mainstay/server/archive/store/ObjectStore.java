@@ -13,6 +13,10 @@ interface ObjectStore extends AutoCloseable {
     /// Writes a file durably. Readers see all of the file or nothing, also if `content` throws.
     void put(String name, ArchiveFiles.Content content) throws IOException;
 
+    /// Writes a small file durably, unless it exists. Of several writers one succeeds, and each
+    /// learns which by reading the file.
+    void putIfAbsent(String name, byte[] content) throws IOException;
+
     /// @throws NoSuchFileException if there is no such file
     InputStream get(String name) throws IOException;
 

@@ -1,20 +1,25 @@
 package dev.mainstay.server.archive.store;
 
 import dev.mainstay.server.config.ArchiveAccess;
+import dev.mainstay.support.MessageDigests;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.GetObjectRequest;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /// An [ObjectStore] below a prefix of an S3 bucket.
@@ -54,6 +59,37 @@ final class S3Store implements ObjectStore {
                                 upload.finish();
                                 return name;
                             }
+                        });
+    }
+
+    /// A server that lacks conditional writes gets a plain one.
+    @Override
+    public void putIfAbsent(String name, byte[] content) throws IOException {
+        var request =
+                PutObjectRequest.builder()
+                        .bucket(bucket)
+                        .key(prefix + name)
+                        .contentMD5(
+                                Base64.getEncoder()
+                                        .encodeToString(MessageDigests.digest("MD5", content)))
+                        .ifNoneMatch("*")
+                        .build();
+        var _ =
+                send(
+                        name,
+                        () -> {
+                            try {
+                                client.putObject(request, RequestBody.fromBytes(content));
+                            } catch (S3Exception e) {
+                                switch (e.statusCode()) {
+                                    case HttpURLConnection.HTTP_PRECON_FAILED,
+                                            HttpURLConnection.HTTP_CONFLICT -> {}
+                                    case HttpURLConnection.HTTP_NOT_IMPLEMENTED ->
+                                            put(name, out -> out.write(content));
+                                    default -> throw e;
+                                }
+                            }
+                            return name;
                         });
     }
 

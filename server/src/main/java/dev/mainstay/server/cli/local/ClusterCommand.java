@@ -1,6 +1,7 @@
 package dev.mainstay.server.cli.local;
 
 import dev.mainstay.server.backup.InitialState;
+import dev.mainstay.server.cli.start.IntentOptions;
 import dev.mainstay.server.cli.start.NodeStarter;
 import dev.mainstay.server.cli.start.StandbySource;
 import dev.mainstay.server.cli.start.StartRefused;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
@@ -202,10 +204,11 @@ public final class ClusterCommand {
             })
     int recover(
             @Parameters(paramLabel = "N") int number,
+            @Mixin IntentOptions intent,
             @Option(names = "--yes", description = "Do not ask for confirmation.") boolean isAgreed)
             throws CommandFailure, BadConfig, StartRefused, IOException, InterruptedException {
         var cluster = cluster();
-        return cluster.recover(cluster.node(number), isAgreed);
+        return cluster.recover(cluster.node(number), intent, isAgreed);
     }
 
     @Command(

@@ -5,6 +5,7 @@ import dev.mainstay.server.cli.remote.MemberAddresses;
 import dev.mainstay.server.cli.remote.NodeReport;
 import dev.mainstay.server.cli.remote.RemoteAdmin;
 import dev.mainstay.server.cli.start.DirectoryLock;
+import dev.mainstay.server.cli.start.IntentOptions;
 import dev.mainstay.server.cli.start.NodeStarter;
 import dev.mainstay.server.cli.start.PortCheck;
 import dev.mainstay.server.cli.start.StartRefused;
@@ -392,10 +393,11 @@ public final class LocalCluster {
         return 0;
     }
 
-    int recover(ClusterNode node, boolean isAgreed)
+    int recover(ClusterNode node, IntentOptions intent, boolean isAgreed)
             throws CommandFailure, BadConfig, StartRefused, IOException, InterruptedException {
         try (var _ = DirectoryLock.take(folder.path())) {
-            return new LocalRecovery(this, folder, starter).recover(node, nodes(), isAgreed);
+            return new LocalRecovery(this, folder, starter)
+                    .recover(node, nodes(), intent, isAgreed);
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.mainstay.server.cli.local;
 
 import dev.mainstay.server.cli.remote.MemberAddresses;
+import dev.mainstay.server.cli.start.IntentOptions;
 import dev.mainstay.server.cli.start.NodeStarter;
 import dev.mainstay.server.cli.start.PortCheck;
 import dev.mainstay.server.cli.start.RecoverCommand;
@@ -32,8 +33,10 @@ final class LocalRecovery {
 
     /// Recovers from `survivor`. The other nodes are erased only once the new cluster runs. If the
     /// command is interrupted after that, `cluster replace` brings each of them back.
-    int recover(ClusterNode survivor, List<ClusterNode> nodes, boolean isAgreed)
+    int recover(
+            ClusterNode survivor, List<ClusterNode> nodes, IntentOptions intent, boolean isAgreed)
             throws CommandFailure, BadConfig, StartRefused, IOException, InterruptedException {
+        intent.check(survivor.config().archive());
         cluster.stop(nodes);
         var before = folder.read();
         var after =
@@ -42,7 +45,7 @@ final class LocalRecovery {
                         before.nodes(),
                         before.basePort(),
                         before.settings());
-        if (!RecoverCommand.recover(starter, survivor.config(), after.group(), isAgreed)) {
+        if (!RecoverCommand.recover(starter, survivor.config(), after.group(), intent, isAgreed)) {
             Terminal.print("The nodes are stopped now: cluster start");
             return 1;
         }

@@ -2,6 +2,7 @@ package dev.mainstay.server.cli.start;
 
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.server.backup.InitialState;
+import dev.mainstay.server.backup.NextEpoch;
 import dev.mainstay.server.config.NodeConfig;
 import java.nio.file.Path;
 
@@ -24,7 +25,8 @@ public final class NoNodes implements NodeStarter {
     }
 
     @Override
-    public boolean recover(Path dataDirectory, BootstrapOptions bootstrap, Consent consent) {
+    public boolean recover(
+            Path dataDirectory, BootstrapOptions bootstrap, NextEpoch next, Consent consent) {
         throw new AssertionError("no node is started here");
     }
 

@@ -2,6 +2,7 @@ package dev.mainstay.server.cli.start;
 
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.server.backup.InitialState;
+import dev.mainstay.server.backup.NextEpoch;
 import dev.mainstay.server.config.NodeConfig;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,7 +23,7 @@ public interface NodeStarter {
     /// Turns the data of a member whose cluster has lost its majority into the first member of a
     /// new cluster. Asks `consent` once the end of the log is known; if it declines, returns false
     /// and changes nothing.
-    boolean recover(Path dataDirectory, BootstrapOptions bootstrap, Consent consent)
+    boolean recover(Path dataDirectory, BootstrapOptions bootstrap, NextEpoch next, Consent consent)
             throws IOException, StartRefused;
 
     /// The last log entry that a survivor has.

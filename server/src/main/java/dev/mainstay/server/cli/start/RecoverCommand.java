@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// Recovers from a lost majority, on the surviving node.
@@ -43,6 +44,8 @@ public final class RecoverCommand implements Callable<Integer> {
     @Option(names = "--yes", description = "Do not ask for confirmation.")
     private boolean isAgreed;
 
+    @Mixin private final IntentOptions intent = new IntentOptions();
+
     public RecoverCommand(NodeStarter starter) {
         this.starter = starter;
     }
@@ -56,7 +59,7 @@ public final class RecoverCommand implements Callable<Integer> {
                             + file
                             + " first: the new cluster has another number");
         }
-        if (!recover(starter, config, MemberAddresses.newNumber(), isAgreed)) {
+        if (!recover(starter, config, MemberAddresses.newNumber(), intent, isAgreed)) {
             return 1;
         }
         var token =
@@ -71,7 +74,11 @@ public final class RecoverCommand implements Callable<Integer> {
 
     /// Returns false, with nothing changed, if the operator declined.
     public static boolean recover(
-            NodeStarter starter, NodeConfig config, long group, boolean isAgreed)
+            NodeStarter starter,
+            NodeConfig config,
+            long group,
+            IntentOptions intent,
+            boolean isAgreed)
             throws CommandFailure, StartRefused, IOException {
         var self = MemberAddresses.newMember(config);
         try (var _ = DirectoryLock.take(config.directory())) {
@@ -79,6 +86,7 @@ public final class RecoverCommand implements Callable<Integer> {
                     starter.recover(
                             config.directory(),
                             new BootstrapOptions(group, self.id(), List.of(self)),
+                            intent.ofRecovery(config.archive(), self.grpcAddress()),
                             survivor -> {
                                 explain(config.name(), survivor);
                                 return isAgreed || isConfirmed();

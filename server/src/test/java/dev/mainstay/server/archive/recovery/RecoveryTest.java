@@ -22,7 +22,7 @@ import dev.mainstay.server.archive.store.ArchiveFiles;
 import dev.mainstay.server.archive.store.TransferMonitor;
 import dev.mainstay.server.backup.StateImage;
 import dev.mainstay.server.config.ArchiveAccess;
-import dev.mainstay.server.group.Timelines;
+import dev.mainstay.server.group.Epochs;
 import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.Command.Write;
@@ -330,11 +330,11 @@ class RecoveryTest implements RecoveryProgress {
         var image = folder.resolve("restored");
         check(RecoveryTarget.NEWEST).withOwnOrigin().writeTo(image);
         try (var restored = StateImage.openReadOnly(image)) {
-            var timelines = Timelines.of(restored);
-            var standby = Timelines.of(store());
-            assertThat(timelines.continues(standby, store().position().index())).isFalse();
-            assertThat(timelines.isNewerThan(standby)).isFalse();
-            assertThat(timelines.continues(Timelines.NONE, -1)).isTrue();
+            var epochs = Epochs.of(restored);
+            var standby = Epochs.of(store());
+            assertThat(epochs.continues(standby, store().position().index())).isFalse();
+            assertThat(epochs.isNewerThan(standby)).isFalse();
+            assertThat(epochs.continues(Epochs.NONE, -1)).isTrue();
         }
     }
 

@@ -122,6 +122,9 @@ public final class FaultyS3Server implements AutoCloseable {
         var file = bucket.resolve(key);
         return switch (call.getRequestMethod()) {
             case "PUT" -> {
+                if (call.getRequestHeaders().containsKey("If-None-Match") && Files.exists(file)) {
+                    yield Answer.error(412, "PreconditionFailed");
+                }
                 Files.createDirectories(Objects.requireNonNull(file.getParent()));
                 Files.write(file, upload);
                 yield Answer.of(200, "");

@@ -68,6 +68,9 @@ class S3StoreTest {
         assertThat(files.list("t/log", "").keySet()).containsExactly("1", "2");
         assertThat(files.list("t/log", "1").keySet()).containsExactly("2");
         assertThat(files.list("t/none", "")).isEmpty();
+        files.createText("t/claim", "first");
+        files.createText("t/claim", "second");
+        assertThat(files.readText("t/claim")).isEqualTo("first");
         assertThatThrownBy(() -> read(files, "t/log/3")).isInstanceOf(NoSuchFileException.class);
     }
 

@@ -75,6 +75,6 @@ public final class JobView {
                 }
             }
         }
-        return problems;
+        return problems.stream().distinct().toList();
     }
 }

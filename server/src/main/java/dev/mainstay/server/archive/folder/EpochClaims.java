@@ -1,0 +1,147 @@
+package dev.mainstay.server.archive.folder;
+
+import dev.mainstay.server.archive.store.ArchiveFiles;
+import dev.mainstay.server.group.Epochs;
+import java.io.IOException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/// The claims of one database in an archive, as a cluster with the history `own` sees them.
+///
+/// Each [EpochClaim] is made by a conditional create, and is never changed or pruned. So a number
+/// has one holder, and the highest claim says who may write.
+public record EpochClaims(ArchiveFiles files, long cluster, Epochs own) {
+
+    private static final String FOLDER = "epochs";
+
+    /// Which successors of a cluster's own epoch keep the cluster from claiming the next.
+    public enum YieldTo {
+        /// Also a timeline of a promotion that release 0.4 has made, without a claim.
+        ANY_SUCCESSOR,
+        CLAIMS,
+        NOBODY
+    }
+
+    /// Another cluster has taken the database over.
+    public static final class TakenException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        TakenException(String message) {
+            super(message);
+        }
+    }
+
+    private String prefix() {
+        return HexFormat.of().toHexDigits(own.databaseId(cluster)) + "-";
+    }
+
+    private String name(long number) {
+        return String.format(Locale.ROOT, "%s/%s%010d", FOLDER, prefix(), number);
+    }
+
+    private List<Long> numbers() throws IOException {
+        var prefix = prefix();
+        return files.list(FOLDER, prefix).keySet().stream()
+                .filter(name -> name.matches(prefix + "[0-9]{10}"))
+                .map(name -> Long.valueOf(name.substring(prefix.length())))
+                .toList();
+    }
+
+    private EpochClaim read(long number) throws IOException {
+        return EpochClaim.parse(number, files.readText(name(number)));
+    }
+
+    public Optional<EpochClaim> highest() throws IOException {
+        var numbers = numbers();
+        return numbers.isEmpty() ? Optional.empty() : Optional.of(read(numbers.getLast()));
+    }
+
+    /// Returns the claim under which the cluster may not write.
+    public Optional<EpochClaim> successor() throws IOException {
+        return highest().filter(claim -> claim.supersedes(own));
+    }
+
+    public void requireNoSuccessor() throws IOException {
+        var successor = successor();
+        if (successor.isPresent()) {
+            throw new TakenException(successor.get().describe());
+        }
+    }
+
+    /// Returns the archive's timelines. Throws if there are none, as in a directory that is not
+    /// mounted.
+    public List<ArchiveFolder> requireTimelines() throws IOException {
+        var timelines = ArchiveFolder.all(files);
+        if (timelines.isEmpty()) {
+            throw new IOException(files.url() + " has no timeline");
+        }
+        return timelines;
+    }
+
+    /// Claims an epoch above all that the archive knows of. A holder that repeats an attempt gets
+    /// its earlier claim.
+    ///
+    /// @param wanted has the lowest number and rank that will do
+    /// @throws TakenException if there is a successor to yield to, or if a rival is faster
+    public EpochClaim claimNext(EpochClaim wanted, YieldTo yieldTo) throws IOException {
+        assert wanted.number() > own.number() && wanted.holder() != 0 : wanted + " after " + own;
+        long number = wanted.number();
+        long rank = wanted.rank();
+        EpochClaim highest = null;
+        for (long claimed : numbers()) {
+            highest = read(claimed);
+            number = Math.max(number, claimed + 1);
+            // Nodes that compare ranks must come to the archive's order, whatever their clocks say.
+            if (highest.cause().createsCluster() == wanted.cause().createsCluster()) {
+                rank = Math.max(rank, highest.rank() + 1);
+            }
+        }
+        if (highest != null
+                && highest.holder() == wanted.holder()
+                && highest.number() > own.number()) {
+            return highest;
+        }
+        if (highest != null && highest.supersedes(own) && yieldTo != YieldTo.NOBODY) {
+            throw new TakenException(highest.describe());
+        }
+        return create(
+                new EpochClaim(
+                        skipTimelines(number, yieldTo),
+                        wanted.cause(),
+                        wanted.holder(),
+                        rank,
+                        wanted.node()));
+    }
+
+    /// Returns the first number from `lowest` on that is above the epochs of the database's
+    /// timelines.
+    private long skipTimelines(long lowest, YieldTo yieldTo) throws IOException {
+        long number = lowest;
+        for (var timeline : requireTimelines()) {
+            var epoch = TimelineEpoch.readOrDerive(timeline);
+            if (epoch != null
+                    && epoch.database() == own.databaseId(cluster)
+                    && epoch.number() >= number) {
+                if (yieldTo == YieldTo.ANY_SUCCESSOR) {
+                    throw new TakenException(
+                            "the archive's timeline %s has gone on in epoch %d"
+                                    .formatted(timeline.name(), epoch.number()));
+                }
+                number = epoch.number() + 1;
+            }
+        }
+        return number;
+    }
+
+    /// Stores a claim, and throws a [TakenException] if its number has another holder.
+    public EpochClaim create(EpochClaim claim) throws IOException {
+        files.createText(name(claim.number()), claim.text());
+        var stored = read(claim.number());
+        if (stored.holder() != claim.holder()) {
+            throw new TakenException(stored.describe());
+        }
+        return stored;
+    }
+}

@@ -1,0 +1,147 @@
+package dev.mainstay.server.cli.start;
+
+import dev.mainstay.server.archive.folder.ClaimCall;
+import dev.mainstay.server.archive.folder.EpochClaim;
+import dev.mainstay.server.archive.folder.EpochClaims;
+import dev.mainstay.server.archive.folder.EpochClaims.YieldTo;
+import dev.mainstay.server.backup.NextEpoch;
+import dev.mainstay.server.cli.terminal.CommandFailure;
+import dev.mainstay.server.cli.terminal.FileErrors;
+import dev.mainstay.server.cli.terminal.Terminal;
+import dev.mainstay.server.config.ArchiveAccess;
+import dev.mainstay.server.group.ArchiveFork;
+import dev.mainstay.server.group.Epoch;
+import dev.mainstay.server.group.Epoch.Cause;
+import dev.mainstay.server.group.Epochs;
+import dev.mainstay.statemachine.mvcc.ReadView;
+import java.io.IOException;
+import java.security.SecureRandom;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// The options by which an operator says what a restored or recovered cluster is for.
+public final class IntentOptions {
+
+    @Option(
+            names = "--copy",
+            description = "The new cluster is only a copy, and never stops or fences the original.")
+    private boolean isCopy;
+
+    @Option(
+            names = "--replace",
+            description =
+                    "The new cluster takes the database over, and fences every other cluster of it"
+                            + " through the archive.")
+    private boolean isReplacement;
+
+    public boolean isDeclared() {
+        return isCopy || isReplacement;
+    }
+
+    public boolean isReplacement() {
+        return isReplacement;
+    }
+
+    /// Refuses options that contradict each other or the node's settings.
+    public void check(ArchiveAccess access) throws CommandFailure {
+        if (isReplacement && (isCopy || access.isTrial())) {
+            throw new CommandFailure(
+                    "--replace cannot be combined with "
+                            + (isCopy ? "--copy" : "archive.trial = true"));
+        }
+    }
+
+    /// @param url the archive that is restored; null for a backup, whose state names its archive
+    /// @param node where the new cluster will run, for messages
+    public NextEpoch ofRestore(@Nullable String url, ArchiveAccess access, String node)
+            throws CommandFailure {
+        check(access);
+        return isReplacement
+                ? new Takeover(Cause.REPLACEMENT, YieldTo.NOBODY, url, access, node)
+                : NextEpoch.ofNewDatabase(isCopy ? Cause.COPY : Cause.RESTORE);
+    }
+
+    NextEpoch ofRecovery(ArchiveAccess access, String node) throws CommandFailure {
+        check(access);
+        return isCopy || access.isTrial()
+                ? NextEpoch.ofNewDatabase(isCopy ? Cause.COPY : Cause.RECOVERY)
+                : new Takeover(
+                        Cause.RECOVERY,
+                        isReplacement ? YieldTo.NOBODY : YieldTo.ANY_SUCCESSOR,
+                        null,
+                        access,
+                        node);
+    }
+
+    /// Continues the state's database in its next epoch, which is claimed if there is an archive.
+    private record Takeover(
+            Cause cause, YieldTo yieldTo, @Nullable String url, ArchiveAccess access, String node)
+            implements NextEpoch {
+
+        @Override
+        public Epochs after(ReadView state, long parent) throws IOException {
+            var own = Epochs.of(state);
+            var next = NextEpoch.unclaimed(cause, state, parent);
+            var wanted =
+                    new EpochClaim(
+                            next.number(),
+                            cause,
+                            new SecureRandom().nextLong() | 1,
+                            next.rank(),
+                            node);
+            var claim = claim(url == null ? ArchiveFork.url(state) : url, parent, own, wanted);
+            return own.withDatabase(own.databaseId(parent))
+                    .then(
+                            new Epoch(
+                                    claim.number(),
+                                    cause,
+                                    claim.holder(),
+                                    parent,
+                                    claim.rank(),
+                                    next.fork(),
+                                    0));
+        }
+
+        private EpochClaim claim(String archive, long parent, Epochs own, EpochClaim wanted)
+                throws IOException {
+            if (archive.isEmpty()) {
+                Terminal.print(
+                        "The data name no archive, so only old nodes that reach the new cluster"
+                                + " will stop.");
+                return wanted;
+            }
+            try {
+                var claim =
+                        new ClaimCall<>(
+                                        archive,
+                                        access,
+                                        parent,
+                                        own,
+                                        claims -> claims.claimNext(wanted, yieldTo))
+                                .await();
+                Terminal.print(
+                        "Claimed epoch %d in %s, which fences the old cluster."
+                                .formatted(claim.number(), archive));
+                return claim;
+            } catch (EpochClaims.TakenException e) {
+                throw new IOException(
+                        "another cluster has taken over: %s. Nothing was changed. To read these data beside it, use --copy. To fence it, repeat the command with --replace"
+                                .formatted(e.getMessage()),
+                        e);
+            } catch (IOException e) {
+                if (yieldTo == YieldTo.NOBODY) {
+                    // The state may be older than the claims, which would later fence the new
+                    // cluster.
+                    throw new IOException(
+                            "cannot claim an epoch: %s. If the archive is lost, leave out --replace"
+                                    .formatted(FileErrors.of(e)),
+                            e);
+                }
+                Terminal.print(
+                        "The epoch is claimed when the archive is back (%s). Keep the old nodes stopped."
+                                .formatted(FileErrors.of(e)));
+                return wanted;
+            }
+        }
+    }
+}
