@@ -8,6 +8,8 @@ import dev.mainstay.consensus.Membership;
 import dev.mainstay.consensus.MembershipText;
 import dev.mainstay.server.admin.TextCalls;
 import dev.mainstay.server.archive.folder.ArchiveFolder;
+import dev.mainstay.server.archive.folder.EpochClaim;
+import dev.mainstay.server.archive.folder.EpochClaims;
 import dev.mainstay.server.archive.folder.FolderListing.IdleMark;
 import dev.mainstay.server.archive.folder.TimelineTree;
 import dev.mainstay.server.archive.recovery.ArchiveVerification;
@@ -19,6 +21,8 @@ import dev.mainstay.server.config.ArchiveAccess;
 import dev.mainstay.server.follow.ArchiveSource;
 import dev.mainstay.server.follow.FollowFile;
 import dev.mainstay.server.follow.Following;
+import dev.mainstay.server.group.Epoch;
+import dev.mainstay.server.group.Epochs;
 import dev.mainstay.support.Await;
 import io.grpc.StatusRuntimeException;
 import java.net.InetAddress;
@@ -538,6 +542,38 @@ class SecondSiteTest implements RecoveryProgress {
         var _ = awaitStatus(b, "epoch", "4"::equals);
         insert(b, "3");
         a.awaitSql(VALUES, "1,2,3");
+    }
+
+    @Test
+    @Tag("long")
+    @Tag("release")
+    void aRivalInTheFirstArchive_fences_untilAResumptionIsClaimed() throws Exception {
+        var a = primary(1).getFirst();
+        var b = standby(a, 1).getFirst();
+        stop(a);
+        var force = Map.of("force", "true");
+        var _ = b.sites("Promote", force);
+        awaitRole(List.of(b), "primary");
+        var url = "file://" + folder.resolve("archive");
+        try (var files = ArchiveFiles.open(url, ArchiveAccess.DEFAULT)) {
+            var _ = ArchiveFolder.create(files, 1, false, 0);
+            var rival = new EpochClaim(2, Epoch.Cause.PROMOTION, 10, 0, "rival");
+            var _ = new EpochClaims(files, 1, Epochs.NONE).create(rival);
+        }
+        b.sql("ALTER SYSTEM SET ha.archive = '" + url + "'");
+        Await.value("the fence is stored", () -> b.probe().fence(), fence -> fence != 0);
+
+        // A file in the place of this folder makes the claims read-only.
+        var unfinished = folder.resolve("archive/epochs/tmp");
+        Files.delete(unfinished);
+        Files.createFile(unfinished);
+        assertThatThrownBy(() -> b.sites("Resume", force)).hasMessageContaining("stays fenced");
+        assertRefusesWrites(b);
+
+        Files.delete(unfinished);
+        var _ = b.sites("Resume", force);
+        var _ = awaitStatus(b, "epoch", "3"::equals);
+        insert(b, "2");
     }
 
     /// Plays a stopped primary whose port does not answer, and which still renews its idle mark.

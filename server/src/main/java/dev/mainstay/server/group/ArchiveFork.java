@@ -37,13 +37,18 @@ public record ArchiveFork(String timeline, long index, long lsn, long micros, lo
         return statusField(view, "timeline");
     }
 
-    /// Returns the URL of the state's archive; empty if it has none, or has never written to one.
+    /// Returns the URL of the state's archive; empty if it has none. A cluster that was created
+    /// empty has none before its first timeline, because an earlier cluster may have had its id.
     public static String url(ReadView view) {
         var fork = SettingCache.text(view, SETTING).split(" ", 6);
         if (view.setting(STATUS) == null) {
             return fork.length < 6 ? "" : fork[5];
         }
-        return currentTimeline(view).isEmpty() && of(view) == null ? "" : statusField(view, "url");
+        boolean isNew =
+                currentTimeline(view).isEmpty()
+                        && of(view) == null
+                        && Epochs.of(view).equals(Epochs.NONE);
+        return isNew ? "" : statusField(view, "url");
     }
 
     private static String statusField(ReadView view, String name) {

@@ -161,18 +161,6 @@ final class Fencing {
     private void checkClaims(boolean reclaims, boolean mayBeDown) throws LogOperationException {
         var call =
                 node.callClaims(claims -> {
-                    var own = claims.own();
-                    if (reclaims && claims.successor().isPresent()) {
-                        var _ =
-                                claims.claimNext(
-                                        new EpochClaim(
-                                                own.number() + 1,
-                                                Epoch.Cause.RESUMPTION,
-                                                own.holder(),
-                                                0,
-                                                node.address()),
-                                        EpochClaims.YieldTo.NOBODY);
-                    }
                     claims.requireNoSuccessor();
                     return claims.requireTimelines();
                 });
@@ -181,13 +169,42 @@ final class Fencing {
                 var _ = call.await();
             }
         } catch (EpochClaims.TakenException e) {
-            throw SiteNode.refusal(EpochWatch.withWayBack(String.valueOf(e.getMessage())));
+            if (!reclaims) {
+                throw SiteNode.refusal(EpochWatch.withWayBack(String.valueOf(e.getMessage())));
+            }
+            reclaim();
         } catch (IOException e) {
             if (!mayBeDown) {
                 throw SiteNode.refusal(
                         "another cluster may have claimed the database (%s). If none has, add --force"
                                 .formatted(e.getMessage()));
             }
+        }
+    }
+
+    /// Claims an epoch above the successor's. Without the claim, the cluster would take writes only
+    /// until [EpochWatch] fences it again.
+    private void reclaim() throws LogOperationException {
+        var call =
+                node.callClaims(claims -> {
+                    var own = claims.own();
+                    var wanted =
+                            new EpochClaim(
+                                    own.number() + 1,
+                                    Epoch.Cause.RESUMPTION,
+                                    own.holder(),
+                                    0,
+                                    node.address());
+                    return claims.claimNext(wanted, EpochClaims.YieldTo.NOBODY);
+                });
+        try {
+            if (call != null) {
+                var _ = call.await();
+            }
+        } catch (IOException e) {
+            throw SiteNode.refusal(
+                    "the cluster stays fenced, because it cannot write its claim to the archive: "
+                            + e.getMessage());
         }
     }
 }
