@@ -112,7 +112,7 @@ final class MutantFile {
     }
 
     private int seconds() throws CannotPlantException {
-        var text = required("seconds");
+        var text = head.containsKey("workloads") ? required("seconds") : "0";
         if (!text.matches("[0-9]{1,4}")) {
             throw wrong("not a number of seconds: " + text);
         }

@@ -17,27 +17,31 @@ import javax.tools.ToolProvider;
 /// the class path of a node. Compiling takes about two seconds on the caller's thread.
 public final class Mutants {
 
-    private static final Path FILES = Path.of("jepsen", "src", "mutants");
     private static final Path JARS = Path.of("server", "target");
     private static final Path LIBRARIES = Path.of("server", "target", "lib");
 
-    private final Path home;
+    private final Path home = Path.of(System.getProperty("mainstay.home", "")).toAbsolutePath();
+    private final List<String> folders;
 
-    private Mutants(Path home) {
-        this.home = home;
+    private Mutants(String... folders) {
+        this.folders = List.of(folders);
     }
 
     /// Returns the mutants of the checkout that the property `mainstay.home` names.
     public static Mutants ofCheckout() {
-        return new Mutants(Path.of(System.getProperty("mainstay.home", "")).toAbsolutePath());
+        return new Mutants("jepsen/src/mutants");
+    }
+
+    /// Returns these mutants, and those that only the simulator is expected to convict.
+    public Mutants withSimulated() {
+        return new Mutants(folders.getFirst(), "jepsen/simulator/mutants");
     }
 
     /// Returns all mutants sorted by name; none in a release, which has no checkout.
     public List<PlantedBug> all() throws IOException, CannotPlantException {
-        var folder = home.resolve(FILES);
         var mutants = new ArrayList<PlantedBug>();
-        for (var file : list(folder, MutantFile.SUFFIX)) {
-            mutants.add(MutantFile.read(file));
+        for (var folder : folders) { for (var file : list(home.resolve(folder), MutantFile.SUFFIX)) {
+            mutants.add(MutantFile.read(file)); }
         }
         return List.copyOf(mutants);
     }

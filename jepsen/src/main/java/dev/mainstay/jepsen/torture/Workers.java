@@ -13,7 +13,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /// Runs the workers of all workloads, each on its own thread and at its own rate.
-final class Workers {
+public final class Workers {
 
     private final CountDownLatch stop = new CountDownLatch(1);
     private final List<Thread> threads = new ArrayList<>();
@@ -21,18 +21,23 @@ final class Workers {
 
     /// Starts a worker's thread.
     void start(Workload workload, Worker worker) {
+        start(workload, worker, 1);
+    }
+
+    /// Starts a worker's thread, with a share of the worker's rate.
+    public void start(Workload workload, Worker worker, double share) {
         Thread.Builder kind =
                 workload.judgesTime() ? Thread.ofPlatform().daemon() : Thread.ofVirtual();
         var thread =
                 kind.name(workload.name() + "-" + threads.size())
-                        .unstarted(() -> work(workload.name(), worker));
+                        .unstarted(() -> work(workload.name(), worker, share));
         threads.add(thread);
         thread.start();
     }
 
-    private void work(String workload, Worker worker) {
+    private void work(String workload, Worker worker, double share) {
         try (worker) {
-            long interval = (long) (1e9 / worker.stepsPerSecond());
+            long interval = (long) (1e9 / worker.stepsPerSecond() / share);
             // Staggers the workers' first steps.
             long next =
                     System.nanoTime() + ThreadLocalRandom.current().nextLong(Math.max(1, interval));
@@ -51,7 +56,7 @@ final class Workers {
 
     /// Lets every worker finish its step, and interrupts those that take too long. Returns all
     /// worker problems since the start.
-    List<String> stop(Duration patience) throws InterruptedException {
+    public List<String> stop(Duration patience) throws InterruptedException {
         stop.countDown();
         var deadline = Deadline.in(patience);
         for (var thread : threads) {

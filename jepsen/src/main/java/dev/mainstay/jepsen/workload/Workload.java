@@ -22,6 +22,11 @@ public interface Workload {
         return false;
     }
 
+    /// Returns whether a run that names no workload has this one.
+    default boolean runsByDefault() {
+        return !isHeavy();
+    }
+
     /// Returns whether the workload changes the cluster as a whole, and so never runs on a user's
     /// own cluster.
     default boolean needsThrowAwayCluster() {

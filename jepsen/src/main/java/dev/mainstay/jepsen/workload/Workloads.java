@@ -40,7 +40,7 @@ public final class Workloads {
                         AdvisoryLockWorkload::new,
                         ProgressWorkload::new,
                         LogicalWorkload::new,
-                        ArchiveWorkload::new,
+                        ArchiveWorkload::new, SqlSequenceWorkload::new, SqlLocksWorkload::new,
                         () -> new SqlLargeWorkload(SqlLargeWorkload.Kind.LARGE),
                         () -> new SqlLargeWorkload(SqlLargeWorkload.Kind.LOAD))) {
             all.put(maker.get().name(), maker);
@@ -54,7 +54,7 @@ public final class Workloads {
 
     /// Returns the workloads of a run that names none.
     public static List<String> defaults() {
-        return names().stream().filter(name -> !named(name).isHeavy()).toList();
+        return names().stream().filter(name -> named(name).runsByDefault()).toList();
     }
 
     /// Returns the workloads of a run on a user's own cluster that names none.

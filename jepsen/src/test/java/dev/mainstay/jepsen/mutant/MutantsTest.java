@@ -40,7 +40,7 @@ class MutantsTest {
     @Test
     void everyEdit_fitsThePresentSourcesAtExactlyOnePlace()
             throws IOException, CannotPlantException {
-        var mutants = Mutants.ofCheckout();
+        var mutants = Mutants.ofCheckout().withSimulated();
         for (var mutant : mutants.all()) {
             assertThat(mutants.edited(mutant)).as(mutant.name()).isNotEmpty();
         }

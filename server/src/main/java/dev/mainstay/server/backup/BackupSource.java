@@ -1,6 +1,6 @@
 package dev.mainstay.server.backup;
 
-import dev.mainstay.statemachine.storage.RocksByteStore;
+import dev.mainstay.statemachine.storage.ByteStore;
 import dev.mainstay.support.MessageDigests;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
@@ -54,7 +54,7 @@ public final class BackupSource {
                 return OptionalLong.of(StateImage.finishRestore(file, header, directory).cluster());
             }
             long micros = Files.getLastModifiedTime(file).to(TimeUnit.MICROSECONDS);
-            try (var rows = RocksByteStore.open(directory, StateImage.SMALL)) {
+            try (var rows = ByteStore.open(directory, StateImage.SMALL)) {
                 var _ = EtcdState.fill(rows, snapshot, micros);
             }
             var _ = StateImage.prepareNewCluster(directory);

@@ -9,7 +9,7 @@ import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.mvcc.VersionRecords;
 import dev.mainstay.statemachine.storage.ColumnFamily;
-import dev.mainstay.statemachine.storage.RocksByteStore;
+import dev.mainstay.statemachine.storage.ByteStore;
 import dev.mainstay.support.BlockOutputStream;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -110,7 +110,7 @@ public final class EtcdSnapshot {
     private static void writeKeys(ReadView view, Path sorted, BoltWriter.Bucket bucket)
             throws IOException {
         long newest = view.position().revision();
-        try (var rows = RocksByteStore.open(sorted, StateImage.SMALL);
+        try (var rows = ByteStore.open(sorted, StateImage.SMALL);
                 var batch = rows.newBatch()) {
             view.scan(
                     ALL,

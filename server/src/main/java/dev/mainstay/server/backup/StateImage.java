@@ -19,7 +19,7 @@ import dev.mainstay.statemachine.mvcc.MetaRows;
 import dev.mainstay.statemachine.mvcc.Position;
 import dev.mainstay.statemachine.mvcc.StateReader;
 import dev.mainstay.statemachine.storage.ColumnFamily;
-import dev.mainstay.statemachine.storage.RocksByteStore;
+import dev.mainstay.statemachine.storage.ByteStore;
 import dev.mainstay.statemachine.storage.RocksSettings;
 import dev.mainstay.statemachine.storage.StorageFailure;
 import java.io.IOException;
@@ -170,7 +170,7 @@ public final class StateImage {
     /// Sets the log position of the state in `directory` back. The caller knows that the entries in
     /// between have changed nothing.
     public static void rewind(Path directory, long index, long term) {
-        try (var bytes = RocksByteStore.open(directory, SMALL);
+        try (var bytes = ByteStore.open(directory, SMALL);
                 var batch = bytes.newBatch()) {
             var metadata = new StateReader(bytes).metadata();
             var at = metadata.position();
@@ -205,21 +205,21 @@ public final class StateImage {
 
     /// Opens the state for writing.
     public static Store open(Path directory) {
-        return open(RocksByteStore.open(directory, SMALL));
+        return open(ByteStore.open(directory, SMALL));
     }
 
     /// Reads one replicated setting, and changes no file.
     public static byte @Nullable [] setting(Path image, String name) {
-        try (var bytes = RocksByteStore.openReadOnly(image, SMALL)) {
+        try (var bytes = ByteStore.openReadOnly(image, SMALL)) {
             return new StateReader(bytes).setting(name);
         }
     }
 
     public static Store openReadOnly(Path image) {
-        return open(RocksByteStore.openReadOnly(image, SMALL));
+        return open(ByteStore.openReadOnly(image, SMALL));
     }
 
-    private static Store open(RocksByteStore bytes) {
+    private static Store open(ByteStore bytes) {
         try {
             return MvccStore.open(bytes, new ChangeFeed(1), StoreSettings.DEFAULT);
         } catch (RuntimeException e) {

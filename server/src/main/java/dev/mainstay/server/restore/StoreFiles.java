@@ -10,7 +10,7 @@ import dev.mainstay.statemachine.StoreSettings;
 import dev.mainstay.statemachine.feed.ChangeFeed;
 import dev.mainstay.statemachine.mvcc.MalformedBytesException;
 import dev.mainstay.statemachine.mvcc.Position;
-import dev.mainstay.statemachine.storage.RocksByteStore;
+import dev.mainstay.statemachine.storage.ByteStore;
 import dev.mainstay.statemachine.storage.RocksSettings;
 import dev.mainstay.statemachine.storage.StorageFailure;
 import java.io.IOException;
@@ -60,7 +60,7 @@ public final class StoreFiles implements GroupStateMachine.StoreOpener {
     @Override
     public Store open(Path directory, Runnable onClosed) {
         return MvccStore.open(
-                RocksByteStore.open(directory, settings, onClosed),
+                ByteStore.open(directory, settings, onClosed),
                 feed,
                 StoreSettings.DEFAULT,
                 leases);
@@ -77,7 +77,7 @@ public final class StoreFiles implements GroupStateMachine.StoreOpener {
     }
 
     private Position check(Path image) throws IOException {
-        var bytes = RocksByteStore.openReadOnly(image, settings);
+        var bytes = ByteStore.openReadOnly(image, settings);
         try (var store = openPrivately(bytes)) {
             bytes.verify();
             var kept = store.digest();
@@ -92,7 +92,7 @@ public final class StoreFiles implements GroupStateMachine.StoreOpener {
         }
     }
 
-    private static Store openPrivately(RocksByteStore bytes) {
+    private static Store openPrivately(ByteStore bytes) {
         try {
             // A private feed, so that no watcher sees a state that is only being verified.
             return MvccStore.open(

@@ -28,7 +28,7 @@ import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.StoreSettings;
 import dev.mainstay.statemachine.feed.ChangeFeed;
 import dev.mainstay.statemachine.mvcc.Position;
-import dev.mainstay.statemachine.storage.RocksByteStore;
+import dev.mainstay.statemachine.storage.ByteStore;
 import dev.mainstay.statemachine.storage.RocksSettings;
 import dev.mainstay.support.Deadline;
 import java.io.IOException;
@@ -114,7 +114,7 @@ final class ScratchNode implements AutoCloseable {
 
         @Override
         public Store open(Path directory, Runnable onClosed) {
-            var bytes = RocksByteStore.open(directory, STORE, onClosed);
+            var bytes = ByteStore.open(directory, STORE, onClosed);
             return MvccStore.open(bytes, feed, StoreSettings.DEFAULT, gateway.leaseListener());
         }
 

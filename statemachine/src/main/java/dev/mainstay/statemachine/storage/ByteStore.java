@@ -10,6 +10,21 @@ import java.util.Map;
 /// Every disk failure is a [StorageFailure], after which the store accepts no more writes.
 public interface ByteStore extends ByteReader, AutoCloseable {
 
+    /// Opens the store in `directory`, or creates an empty one.
+    static ByteStore open(Path directory, RocksSettings settings) {
+        return open(directory, settings, () -> {});
+    }
+
+    /// See [RocksByteStore#open(Path, RocksSettings, Runnable)].
+    static ByteStore open(Path directory, RocksSettings settings, Runnable onFreed) {
+        return RocksByteStore.open(directory, settings, onFreed);
+    }
+
+    /// Opens a checkpoint for reads and [#verify], without changing any file.
+    static ByteStore openReadOnly(Path directory, RocksSettings settings) {
+        return RocksByteStore.openReadOnly(directory, settings);
+    }
+
     ByteSnapshot openSnapshot();
 
     ByteBatch newBatch();

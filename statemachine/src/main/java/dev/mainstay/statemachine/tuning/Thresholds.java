@@ -26,7 +26,7 @@ public final class Thresholds {
     /// Returns the least size of a task's next batch, which is usually 0. Tiny batches grow with
     /// the bytes that the task has done, or a test with megabytes would need thousands of them.
     public static int leastBatchBytes(long doneBytes) {
-        return IS_TINY ? (int) Math.min(doneBytes / 8, 256 << 10) : 0;
+        return areTiny() ? (int) Math.min(doneBytes / 8, 256 << 10) : 0;
     }
 
     public static boolean areTiny() {

@@ -1,5 +1,7 @@
 package dev.mainstay.statemachine.storage;
 
+import java.nio.file.Files;
+
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,8 +90,20 @@ public final class MemoryByteStore implements ByteStore {
 
     @Override
     public void checkpoint(Path directory) {
+        if (Files.exists(directory)) {
+            throw new StorageFailure("the checkpoint's directory exists already: " + directory);
+        }
+        saveIn(directory);
+    }
+
+    /// Writes a checkpoint, in place of an earlier one in that directory.
+    public void saveIn(Path directory) {
         flush();
         MemoryImage.write(flushed, directory);
+    }
+
+    public static boolean isIn(Path directory) {
+        return Files.exists(directory.resolve(MemoryImage.FILE));
     }
 
     @Override

@@ -12,13 +12,14 @@ import java.util.EnumMap;
 /// The checkpoint of a memory store: one file, per family its entries in order.
 final class MemoryImage {
 
-    private static final String FILE = "memory.image";
+    static final String FILE = "memory.image";
 
     private MemoryImage() {}
 
     static void write(MemoryState state, Path directory) {
         try {
-            Files.createDirectory(directory);
+            // A checkpoint may share the old file by a link.
+            Files.deleteIfExists(Files.createDirectories(directory).resolve(FILE));
             var file = Files.newOutputStream(directory.resolve(FILE));
             try (var out = new DataOutputStream(new BufferedOutputStream(file))) {
                 for (var family : ColumnFamily.values()) {

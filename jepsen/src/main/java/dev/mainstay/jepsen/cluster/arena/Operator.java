@@ -34,7 +34,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /// Sends operator calls to nodes, each over a new connection. Blocks its caller.
-final class Operator {
+public final class Operator {
 
     private static final Duration ANSWER = Duration.ofSeconds(2);
     private static final Duration TRANSFER = Duration.ofSeconds(3);
@@ -53,7 +53,7 @@ final class Operator {
     /// Returns, for each node, whether it serves a strict read and a write.
     ///
     /// @param replicas the endpoints that refuse etcd's API, as etcd's learners do
-    static List<Boolean> serve(List<String> endpoints, List<String> replicas) {
+    public static List<Boolean> serve(List<String> endpoints, List<String> replicas) {
         return each(endpoints, node -> replicas.contains(node) ? servesSdk(node) : serves(node));
     }
 
@@ -93,7 +93,7 @@ final class Operator {
     }
 
     /// Returns the full members that the node knows; empty if it does not respond.
-    static List<MemberStatus> members(String endpoint) {
+    public static List<MemberStatus> members(String endpoint) {
         return ask(
                         endpoint,
                         channel ->
@@ -125,7 +125,7 @@ final class Operator {
     }
 
     /// Transfers leadership to the named member, and returns true on success.
-    static boolean transfer(String endpoint, String name) {
+    public static boolean transfer(String endpoint, String name) {
         var request =
                 TransferRequest.newBuilder()
                         .setTarget(name)
@@ -135,7 +135,7 @@ final class Operator {
     }
 
     /// Removes the member. Returns true if it was removed or was already gone.
-    static boolean remove(String endpoint, MemberStatus member) {
+    public static boolean remove(String endpoint, MemberStatus member) {
         var id = member.getName() + "." + HexFormat.of().toHexDigits(member.getId());
         var request =
                 ChangeMembersRequest.newBuilder()

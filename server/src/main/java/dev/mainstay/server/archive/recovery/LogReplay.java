@@ -13,7 +13,7 @@ import dev.mainstay.statemachine.PartialEntry;
 import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.StoreSettings;
 import dev.mainstay.statemachine.feed.ChangeFeed;
-import dev.mainstay.statemachine.storage.RocksByteStore;
+import dev.mainstay.statemachine.storage.ByteStore;
 import dev.mainstay.statemachine.storage.RocksSettings;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,7 +34,7 @@ final class LogReplay implements AutoCloseable {
     /// Garbage is collected between entries, as on a node.
     private static final int GARBAGE_STEPS_MAX = 4;
 
-    private final RocksByteStore bytes;
+    private final ByteStore bytes;
     private final Store store;
     private final Map<Long, List<Expected>> expected = new HashMap<>();
     private long entries;
@@ -51,7 +51,7 @@ final class LogReplay implements AutoCloseable {
     }
 
     LogReplay(Path image) {
-        bytes = RocksByteStore.open(image, SETTINGS);
+        bytes = ByteStore.open(image, SETTINGS);
         try {
             store = MvccStore.open(bytes, new ChangeFeed(1), StoreSettings.DEFAULT);
         } catch (RuntimeException e) {

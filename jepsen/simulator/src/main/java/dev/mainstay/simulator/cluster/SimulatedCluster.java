@@ -1,0 +1,123 @@
+package dev.mainstay.simulator.cluster;
+
+import dev.mainstay.consensus.Bootstrap;
+import dev.mainstay.consensus.Member;
+import dev.mainstay.jepsen.cluster.MemberDigests;
+import dev.mainstay.jepsen.cluster.NodeSql;
+import dev.mainstay.server.cli.remote.MemberAddresses;
+import dev.mainstay.server.config.BadConfig;
+import dev.mainstay.server.config.ConfigLoader;
+import dev.mainstay.simulator.machine.Network;
+import dev.mainstay.simulator.machine.Scheduler;
+import dev.mainstay.support.Deadline;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import dev.mainstay.jepsen.cluster.Directories;
+import dev.mainstay.jepsen.cluster.arena.Operator;
+
+/// The voters of one cluster, and what an operator does with them. Its methods block a simulated thread.
+public record SimulatedCluster(Network network, List<SimulatedNode> nodes) {
+
+    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration POLL = Duration.ofMillis(300);
+
+    /// Creates hosts and folders, and starts nothing.
+    ///
+    /// @param first the number of the first host
+    /// @param clockPercents the rate of each node's monotonic clock
+    public static SimulatedCluster of(Scheduler scheduler, Path folder, int first, List<Integer> clockPercents, Map<String, String> settings) throws IOException {
+        var nodes = new ArrayList<SimulatedNode>();
+        for (int percent : clockPercents) {
+            nodes.add(new SimulatedNode(scheduler, first + nodes.size(), percent, folder, settings));
+        }
+        return new SimulatedCluster(scheduler.network(), List.copyOf(nodes));
+    }
+
+    /// Starts the nodes as a new cluster, as `mainstay cluster start` does.
+    public void found() throws BadConfig, IOException, InterruptedException {
+        var members = new ArrayList<Member>();
+        for (var node : nodes) {
+            members.add(MemberAddresses.newMember(ConfigLoader.load(node.configuration())));
+        }
+        long group = MemberAddresses.newNumber();
+        for (int i = 0; i < nodes.size(); i++) {
+            new Bootstrap(members.get(i).id(), group, members).write(nodes.get(i).data());
+            nodes.get(i).start();
+        }
+        awaitServing();
+    }
+
+    public List<String> endpoints() {
+        return nodes.stream().map(SimulatedNode::endpoint).toList();
+    }
+
+    /// Returns the winner of the last election, which may be down.
+    SimulatedNode leader() {
+        return Trace.current().leaders().reversed().stream()
+                .flatMap(host -> nodes.stream().filter(node -> node.host.equals(host)))
+                .findFirst()
+                .orElse(nodes.getFirst());
+    }
+
+    /// Ends the simulation with a finding unless the condition comes true in time.
+    static void await(String what, BooleanSupplier condition) throws InterruptedException {
+        if (!Deadline.in(PATIENCE).await(POLL, condition)) {
+            Trace.current().fail("no progress", "not within %d s: %s".formatted(PATIENCE.toSeconds(), what));
+        }
+    }
+
+    public void awaitServing() throws InterruptedException {
+        await("all nodes serve", () -> !Operator.serve(endpoints(), List.of()).contains(false));
+    }
+
+    /// Runs statements on the leader, at least once.
+    public void execute(String... statements) throws InterruptedException {
+        await(statements[0], () -> tryExecute(statements));
+    }
+
+    boolean tryExecute(String... statements) {
+        try {
+            NodeSql.execute(leader().endpoint(), statements);
+            return true;
+        } catch (SQLException e) {
+            Trace.current().add(statements[0] + ": " + e.getMessage());
+            return false;
+        }
+    }
+
+    /// Loses a node with its disk, removes its member, and lets an empty node join at its address.
+    void replace(SimulatedNode node) throws IOException, InterruptedException {
+        node.beginOutage();
+        node.host.losePower();
+        Directories.delete(node.data());
+        await(node + " is removed", () -> {
+            var asked = leader().endpoint();
+            var members = Operator.members(asked);
+            return !members.isEmpty() && members.stream().filter(member -> member.getName().equals(node.toString())).allMatch(member -> Operator.remove(asked, member));
+        });
+        await(node + " has joined", () -> {
+            if (!node.process().isAlive()) {
+                node.start("--join", nodes.get((nodes.indexOf(node) + 1) % nodes.size()).endpoint());
+            }
+            var voters = "select count(*) from ha.nodes where name = '%s' and role in ('leader', 'follower')";
+            return NodeSql.value(node.endpoint(), voters.formatted(node)).equals(Optional.of("1"));
+        });
+        node.endOutage();
+    }
+
+    /// Reports members whose data differ. The cluster must be idle.
+    public void compareDigests() {
+        var digests = MemberDigests.atOneIndex(endpoints(), PATIENCE);
+        var damaged = MemberDigests.damaged(endpoints(), PATIENCE);
+        if (!MemberDigests.areEqual(digests) || !damaged.isEmpty()) {
+            Trace.current().fail("members differ", digests + " " + damaged);
+        }
+    }
+}

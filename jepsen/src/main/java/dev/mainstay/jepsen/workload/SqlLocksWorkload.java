@@ -1,0 +1,116 @@
+package dev.mainstay.jepsen.workload;
+
+import dev.mainstay.jepsen.checker.Availability;
+import dev.mainstay.jepsen.checker.Checker;
+import dev.mainstay.jepsen.checker.GuardChecker;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import dev.mainstay.jepsen.workload.RecordingClient.Invocation;
+
+/// Transactions at READ COMMITTED that only a lock keeps correct, since their commits validate
+/// nothing that would show a broken one. They sometimes pause for seconds, so that faults meet open
+/// transactions. [GuardChecker] describes the calls.
+final class SqlLocksWorkload implements Workload {
+
+    private static final double STEPS_PER_SECOND = 2;
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
+
+    @Override
+    public String name() {
+        return "sql-locks";
+    }
+
+    @Override
+    public String about() {
+        return "(on request) FOR UPDATE, LOCK TABLE and ALTER TABLE keep other writers out";
+    }
+
+    @Override
+    public boolean runsByDefault() {
+        return false;
+    }
+
+    @Override
+    public void begin(WorkloadTarget site) throws InterruptedException {
+        var counter = SqlText.name(site, "guarded");
+        finish(site);
+        SqlText.define(site, counter,
+                "create table if not exists %s (id int primary key, n bigint)".formatted(counter),
+                "insert into %s values (0, 0), (1, 0) on conflict do nothing".formatted(counter),
+                "create table if not exists %s (n int)".formatted(SqlText.name(site, "locked")));
+    }
+
+    @Override
+    public List<Worker> workers(WorkloadTarget site) {
+        var scope = new WorkloadScope(site, name());
+        return IntStream.range(0, 2 * site.nodes()).mapToObj(who -> worker(scope, who)).toList();
+    }
+
+    private static Worker worker(WorkloadScope scope, int who) {
+        var site = scope.site();
+        var client = scope.client();
+        var random = scope.random(who);
+        var link = SqlLink.routed(site, who / 2, Connection.TRANSACTION_READ_COMMITTED).waiting(TIMEOUT);
+        var locked = SqlText.name(site, "locked");
+        SteppingWorker.Step step = () -> {
+            var function = who % 2 == 0 ? "increment" : random.nextInt(4) == 0 ? "count" : "insert";
+            SqlLink.Work<Object> work = switch (function) {
+                case "increment" -> c -> increment(c, SqlText.name(site, "guarded"), random);
+                case "count" -> c -> countTwice(c, locked, random);
+                default -> c -> insert(c, locked, random);
+            };
+            var _ = client.write(new Invocation(function, null, WorkloadScope.at(who / 2, "")), () -> link.run(work), value -> ReplyEvents.ok(value, 0));
+        };
+        return new SteppingWorker(STEPS_PER_SECOND, step, link::close);
+    }
+
+    private static long increment(Connection c, String table, RandomGenerator random) throws SQLException {
+        SqlText.execute(c, "select from %s where id = 0 for update".formatted(table));
+        long next = number(c, "select n + 1 from %s where id = 1".formatted(table));
+        pause(random);
+        var _ = SqlText.change(c, "update %s set n = ? where id = 1".formatted(table), next);
+        return next;
+    }
+
+    private static List<Long> countTwice(Connection c, String table, RandomGenerator random) throws SQLException {
+        SqlText.execute(c, random.nextInt(3) == 0
+                ? "alter table %s alter n set default %d".formatted(table, random.nextInt(100))
+                : "lock %s in share mode".formatted(table));
+        long first = number(c, "select count(*) from " + table);
+        pause(random);
+        return List.of(first, number(c, "select count(*) from " + table));
+    }
+
+    private static long insert(Connection c, String table, RandomGenerator random) throws SQLException {
+        int rows = SqlText.change(c, "insert into %s default values".formatted(table));
+        pause(random);
+        return rows;
+    }
+
+    private static long number(Connection c, String query) throws SQLException {
+        return Objects.requireNonNull(SqlText.rows(c, query).getFirst().getFirst());
+    }
+
+    private static void pause(RandomGenerator random) {
+        try {
+            Thread.sleep(random.nextInt(random.nextInt(12) == 0 ? 4_000 : 200));
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    @Override
+    public void finish(WorkloadTarget site) throws InterruptedException {
+        SqlText.atLeader(site, "drop table if exists %s, %s".formatted(SqlText.name(site, "guarded"), SqlText.name(site, "locked")));
+    }
+
+    @Override
+    public List<Checker> checkers() {
+        return List.of(new GuardChecker(), Availability.ofCalls());
+    }
+}
