@@ -13,6 +13,7 @@
     <module>client</module>
     <module>server</module>
     <module>jepsen</module>
+    <module>jepsen/simulator</module>
     <module>bench</module>
   </modules>
   <properties>

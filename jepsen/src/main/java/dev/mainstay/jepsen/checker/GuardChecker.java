@@ -6,7 +6,7 @@ import java.util.HashMap;
 
 /// Checks that a committed transaction has held its locks throughout.
 ///
-/// - `increment` locks one row, and adds one to another. Its value is the new number. If two such
+/// - `increment` locks one row, and adds one to another. Its value is `[new number]`. If two such
 ///   calls have the same, that is a `lost-update`.
 /// - `count` locks a table, and counts its rows twice, beside calls of `insert`. If its two numbers
 ///   differ, that is a `write-under-lock`.
@@ -24,12 +24,18 @@ public final class GuardChecker implements Checker {
         for (var op : history.ops().stream().filter(Op::isOk).toList()) {
             findings.count(op.function(), 1);
             if (op.function().equals("increment")) {
-                var other = written.put(EventValues.number(op.value()), op);
+                var other = written.put(EventValues.number(op.value(), 0), op);
                 if (other != null) {
-                    findings.add("lost-update", "two holders of a row lock wrote " + op.value(), other, op);
+                    findings.add(
+                            "lost-update",
+                            "two holders of a row lock wrote " + op.value(),
+                            other,
+                            op);
                 }
-            } else if (op.function().equals("count") && EventValues.number(op.value(), 0) != EventValues.number(op.value(), 1)) {
-                findings.add("write-under-lock", "the holder of a table lock counted " + op.value(), op);
+            } else if (op.function().equals("count")
+                    && EventValues.number(op.value(), 0) != EventValues.number(op.value(), 1)) {
+                findings.add(
+                        "write-under-lock", "the holder of a table lock counted " + op.value(), op);
             }
         }
         return findings.verdict();

@@ -11,8 +11,8 @@ import java.util.stream.Collectors;
 /// Checks the values of sequences.
 ///
 /// The calls are `draw` of `[sequence, rows]`, with a value in each row, and `set` of `[sequence,
-/// value]`. One client sets ever higher multiples of [#RANGE], so a value names the `set` before it.
-/// A `set` that got an error may take effect at any later time, and so move its sequence back.
+/// value]`. One client sets ever higher multiples of [#RANGE], so a value names the `set` before
+/// it. A `set` that got an error may take effect at any later time, and so move its sequence back.
 ///
 /// | anomaly | meaning |
 /// |---|---|
@@ -48,7 +48,8 @@ public final class SequenceChecker implements Checker {
             } else if (isSet(call)) {
                 uncertain.add(EventValues.number(call.value(), 1) / RANGE);
             } else if (call.isOk()) {
-                EventValues.list(call.value(), 1).forEach(row -> values.add(new Value(call, EventValues.number(row, 0))));
+                EventValues.list(call.value(), 1)
+                        .forEach(row -> values.add(new Value(call, EventValues.number(row, 0))));
             }
         }
         findings.count("values", values.size());
@@ -59,10 +60,19 @@ public final class SequenceChecker implements Checker {
             var value = values.get(i);
             var higher = values.get(earliest);
             if (value.number == values.get(i - 1).number) {
-                findings.add("repeated-value", value.number + " was drawn twice", values.get(i - 1).call, value.call);
-            } else if (higher.call.end() < value.call.begin() && !uncertain.contains(value.number / RANGE)) {
-                findings.add(isSet(higher.call) ? "lost-setval" : "sequence-goes-back",
-                        "%d was drawn after a %s of %d".formatted(value.number, higher.call.function(), higher.number), higher.call, value.call);
+                findings.add(
+                        "repeated-value",
+                        value.number + " was drawn twice",
+                        values.get(i - 1).call,
+                        value.call);
+            } else if (higher.call.end() < value.call.begin()
+                    && !uncertain.contains(value.number / RANGE)) {
+                findings.add(
+                        isSet(higher.call) ? "lost-setval" : "sequence-goes-back",
+                        "%d was drawn after a %s of %d"
+                                .formatted(value.number, higher.call.function(), higher.number),
+                        higher.call,
+                        value.call);
             }
             earliest = value.call.end() < higher.call.end() ? i : earliest;
         }

@@ -40,8 +40,10 @@ public final class Mutants {
     /// Returns all mutants sorted by name; none in a release, which has no checkout.
     public List<PlantedBug> all() throws IOException, CannotPlantException {
         var mutants = new ArrayList<PlantedBug>();
-        for (var folder : folders) { for (var file : list(home.resolve(folder), MutantFile.SUFFIX)) {
-            mutants.add(MutantFile.read(file)); }
+        for (var folder : folders) {
+            for (var file : list(home.resolve(folder), MutantFile.SUFFIX)) {
+                mutants.add(MutantFile.read(file));
+            }
         }
         return List.copyOf(mutants);
     }

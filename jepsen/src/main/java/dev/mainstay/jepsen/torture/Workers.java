@@ -20,24 +20,19 @@ public final class Workers {
     private final Queue<String> problems = new ConcurrentLinkedQueue<>();
 
     /// Starts a worker's thread.
-    void start(Workload workload, Worker worker) {
-        start(workload, worker, 1);
-    }
-
-    /// Starts a worker's thread, with a share of the worker's rate.
-    public void start(Workload workload, Worker worker, double share) {
+    public void start(Workload workload, Worker worker) {
         Thread.Builder kind =
                 workload.judgesTime() ? Thread.ofPlatform().daemon() : Thread.ofVirtual();
         var thread =
                 kind.name(workload.name() + "-" + threads.size())
-                        .unstarted(() -> work(workload.name(), worker, share));
+                        .unstarted(() -> work(workload.name(), worker));
         threads.add(thread);
         thread.start();
     }
 
-    private void work(String workload, Worker worker, double share) {
+    private void work(String workload, Worker worker) {
         try (worker) {
-            long interval = (long) (1e9 / worker.stepsPerSecond() / share);
+            long interval = (long) (1e9 / worker.stepsPerSecond());
             // Staggers the workers' first steps.
             long next =
                     System.nanoTime() + ThreadLocalRandom.current().nextLong(Math.max(1, interval));

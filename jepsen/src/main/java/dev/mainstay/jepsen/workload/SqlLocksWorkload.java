@@ -3,6 +3,7 @@ package dev.mainstay.jepsen.workload;
 import dev.mainstay.jepsen.checker.Availability;
 import dev.mainstay.jepsen.checker.Checker;
 import dev.mainstay.jepsen.checker.GuardChecker;
+import dev.mainstay.jepsen.workload.RecordingClient.Invocation;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -10,7 +11,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
-import dev.mainstay.jepsen.workload.RecordingClient.Invocation;
 
 /// Transactions at READ COMMITTED that only a lock keeps correct, since their commits validate
 /// nothing that would show a broken one. They sometimes pause for seconds, so that faults meet open
@@ -39,7 +39,9 @@ final class SqlLocksWorkload implements Workload {
     public void begin(WorkloadTarget site) throws InterruptedException {
         var counter = SqlText.name(site, "guarded");
         finish(site);
-        SqlText.define(site, counter,
+        SqlText.define(
+                site,
+                counter,
                 "create table if not exists %s (id int primary key, n bigint)".formatted(counter),
                 "insert into %s values (0, 0), (1, 0) on conflict do nothing".formatted(counter),
                 "create table if not exists %s (n int)".formatted(SqlText.name(site, "locked")));
@@ -55,21 +57,39 @@ final class SqlLocksWorkload implements Workload {
         var site = scope.site();
         var client = scope.client();
         var random = scope.random(who);
-        var link = SqlLink.routed(site, who / 2, Connection.TRANSACTION_READ_COMMITTED).waiting(TIMEOUT);
+        var link =
+                SqlLink.routed(site, who / 2, Connection.TRANSACTION_READ_COMMITTED)
+                        .waiting(TIMEOUT);
         var locked = SqlText.name(site, "locked");
-        SteppingWorker.Step step = () -> {
-            var function = who % 2 == 0 ? "increment" : random.nextInt(4) == 0 ? "count" : "insert";
-            SqlLink.Work<Object> work = switch (function) {
-                case "increment" -> c -> increment(c, SqlText.name(site, "guarded"), random);
-                case "count" -> c -> countTwice(c, locked, random);
-                default -> c -> insert(c, locked, random);
-            };
-            var _ = client.write(new Invocation(function, null, WorkloadScope.at(who / 2, "")), () -> link.run(work), value -> ReplyEvents.ok(value, 0));
-        };
+        SteppingWorker.Step step =
+                () -> {
+                    var function =
+                            who % 2 == 0
+                                    ? "increment"
+                                    : random.nextInt(4) == 0 ? "count" : "insert";
+                    SqlLink.Work<Object> work =
+                            switch (function) {
+                                case "increment" ->
+                                        c ->
+                                                List.of(
+                                                        increment(
+                                                                c,
+                                                                SqlText.name(site, "guarded"),
+                                                                random));
+                                case "count" -> c -> countTwice(c, locked, random);
+                                default -> c -> insert(c, locked, random);
+                            };
+                    var _ =
+                            client.write(
+                                    new Invocation(function, null, WorkloadScope.at(who / 2, "")),
+                                    () -> link.run(work),
+                                    value -> ReplyEvents.ok(value, 0));
+                };
         return new SteppingWorker(STEPS_PER_SECOND, step, link::close);
     }
 
-    private static long increment(Connection c, String table, RandomGenerator random) throws SQLException {
+    private static long increment(Connection c, String table, RandomGenerator random)
+            throws SQLException {
         SqlText.execute(c, "select from %s where id = 0 for update".formatted(table));
         long next = number(c, "select n + 1 from %s where id = 1".formatted(table));
         pause(random);
@@ -77,16 +97,21 @@ final class SqlLocksWorkload implements Workload {
         return next;
     }
 
-    private static List<Long> countTwice(Connection c, String table, RandomGenerator random) throws SQLException {
-        SqlText.execute(c, random.nextInt(3) == 0
-                ? "alter table %s alter n set default %d".formatted(table, random.nextInt(100))
-                : "lock %s in share mode".formatted(table));
+    private static List<Long> countTwice(Connection c, String table, RandomGenerator random)
+            throws SQLException {
+        SqlText.execute(
+                c,
+                random.nextInt(3) == 0
+                        ? "alter table %s alter n set default %d"
+                                .formatted(table, random.nextInt(100))
+                        : "lock %s in share mode".formatted(table));
         long first = number(c, "select count(*) from " + table);
         pause(random);
         return List.of(first, number(c, "select count(*) from " + table));
     }
 
-    private static long insert(Connection c, String table, RandomGenerator random) throws SQLException {
+    private static long insert(Connection c, String table, RandomGenerator random)
+            throws SQLException {
         int rows = SqlText.change(c, "insert into %s default values".formatted(table));
         pause(random);
         return rows;
@@ -106,7 +131,10 @@ final class SqlLocksWorkload implements Workload {
 
     @Override
     public void finish(WorkloadTarget site) throws InterruptedException {
-        SqlText.atLeader(site, "drop table if exists %s, %s".formatted(SqlText.name(site, "guarded"), SqlText.name(site, "locked")));
+        SqlText.atLeader(
+                site,
+                "drop table if exists %s, %s"
+                        .formatted(SqlText.name(site, "guarded"), SqlText.name(site, "locked")));
     }
 
     @Override

@@ -4,13 +4,13 @@ import dev.mainstay.jepsen.checker.Availability;
 import dev.mainstay.jepsen.checker.Checker;
 import dev.mainstay.jepsen.checker.SequenceChecker;
 import dev.mainstay.jepsen.history.CallMetadata;
-import java.sql.Connection;
+import dev.mainstay.jepsen.workload.RecordingClient.Invocation;
 import dev.mainstay.support.Deadline;
+import java.sql.Connection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import dev.mainstay.jepsen.workload.RecordingClient.Invocation;
 
 /// Sessions on all nodes draw from two sequences, singly and for many rows. One session moves the
 /// second sequence ahead with `setval`. [SequenceChecker] describes the calls.
@@ -44,7 +44,11 @@ final class SqlSequenceWorkload implements Workload {
     @Override
     public void begin(WorkloadTarget site) throws InterruptedException {
         for (var table : List.of(table(site, 0), table(site, 1))) {
-            SqlText.define(site, table, "drop table if exists " + table, "create table %s (id bigserial, n int)".formatted(table));
+            SqlText.define(
+                    site,
+                    table,
+                    "drop table if exists " + table,
+                    "create table %s (id bigserial, n int)".formatted(table));
         }
     }
 
@@ -62,17 +66,24 @@ final class SqlSequenceWorkload implements Workload {
         var client = scope.client();
         var random = scope.random(node);
         var link = SqlLink.toNode(scope.site(), node, "ha.route=leader").waiting(TIMEOUT);
-        SteppingWorker.Step draw = () -> {
-            long sequence = random.nextInt(3) == 0 ? 0 : 1;
-            var table = table(scope.site(), sequence);
-            var query = sequence == 0 && random.nextBoolean()
-                    ? "insert into %s (n) select generate_series(1, 11) returning id".formatted(table)
-                    : "select nextval('%s_id_seq')".formatted(table);
-            var _ = client.write(
-                    new Invocation("draw", ReplyEvents.tree(sequence, null), WorkloadScope.at(node, "")),
-                    () -> link.run(c -> SqlText.rows(c, query)),
-                    rows -> ReplyEvents.ok(ReplyEvents.tree(sequence, rows), 0));
-        };
+        SteppingWorker.Step draw =
+                () -> {
+                    long sequence = random.nextInt(3) == 0 ? 0 : 1;
+                    var table = table(scope.site(), sequence);
+                    var query =
+                            sequence == 0 && random.nextBoolean()
+                                    ? "insert into %s (n) select generate_series(1, 11) returning id"
+                                            .formatted(table)
+                                    : "select nextval('%s_id_seq')".formatted(table);
+                    var _ =
+                            client.write(
+                                    new Invocation(
+                                            "draw",
+                                            ReplyEvents.tree(sequence, null),
+                                            WorkloadScope.at(node, "")),
+                                    () -> link.run(c -> SqlText.rows(c, query)),
+                                    rows -> ReplyEvents.ok(ReplyEvents.tree(sequence, rows), 0));
+                };
         return new SteppingWorker(DRAWS_PER_SECOND, draw, link::close);
     }
 
@@ -82,22 +93,30 @@ final class SqlSequenceWorkload implements Workload {
         var next = new AtomicLong();
         var query = "select setval('%s_id_seq', ?)".formatted(table(scope.site(), 1));
         var link = SqlLink.toLeader(scope.site(), Connection.TRANSACTION_NONE).waiting(TIMEOUT);
-        SteppingWorker.Step set = () -> {
-            long value = next.addAndGet(SequenceChecker.RANGE);
-            var call = new Invocation("set", ReplyEvents.tree(1L, value), CallMetadata.NOTHING);
-            var soon = Deadline.in(Duration.ofMillis(200));
-            var _ = client.write(call, () -> link.run(c -> SqlText.rows(c, query, value)), _ -> ReplyEvents.ok(call.value(), 0));
-            if (soon.hasPassed()) {
-                link.close();
-                Thread.sleep(Duration.ofSeconds(1));
-            }
-        };
+        SteppingWorker.Step set =
+                () -> {
+                    long value = next.addAndGet(SequenceChecker.RANGE);
+                    var call =
+                            new Invocation(
+                                    "set", ReplyEvents.tree(1L, value), CallMetadata.NOTHING);
+                    var soon = Deadline.in(Duration.ofMillis(200));
+                    var _ =
+                            client.write(
+                                    call,
+                                    () -> link.run(c -> SqlText.rows(c, query, value)),
+                                    _ -> ReplyEvents.ok(call.value(), 0));
+                    if (soon.hasPassed()) {
+                        link.close();
+                        Thread.sleep(Duration.ofSeconds(1));
+                    }
+                };
         return new SteppingWorker(SETS_PER_SECOND, set, link::close);
     }
 
     @Override
     public void finish(WorkloadTarget site) throws InterruptedException {
-        SqlText.atLeader(site, "drop table if exists %s, %s".formatted(table(site, 0), table(site, 1)));
+        SqlText.atLeader(
+                site, "drop table if exists %s, %s".formatted(table(site, 0), table(site, 1)));
     }
 
     @Override

@@ -40,7 +40,9 @@ public final class Workloads {
                         AdvisoryLockWorkload::new,
                         ProgressWorkload::new,
                         LogicalWorkload::new,
-                        ArchiveWorkload::new, SqlSequenceWorkload::new, SqlLocksWorkload::new,
+                        ArchiveWorkload::new,
+                        SqlSequenceWorkload::new,
+                        SqlLocksWorkload::new,
                         () -> new SqlLargeWorkload(SqlLargeWorkload.Kind.LARGE),
                         () -> new SqlLargeWorkload(SqlLargeWorkload.Kind.LOAD))) {
             all.put(maker.get().name(), maker);

@@ -57,6 +57,8 @@ class WorkloadsTest {
                         "progress",
                         "logical",
                         "archive",
+                        "sql-sequence",
+                        "sql-locks",
                         "sql-large",
                         "sql-load");
         for (var name : Workloads.names()) {

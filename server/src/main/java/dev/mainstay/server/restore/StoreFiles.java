@@ -60,10 +60,7 @@ public final class StoreFiles implements GroupStateMachine.StoreOpener {
     @Override
     public Store open(Path directory, Runnable onClosed) {
         return MvccStore.open(
-                ByteStore.open(directory, settings, onClosed),
-                feed,
-                StoreSettings.DEFAULT,
-                leases);
+                ByteStore.open(directory, settings, onClosed), feed, StoreSettings.DEFAULT, leases);
     }
 
     @Override

@@ -1,7 +1,6 @@
 package dev.mainstay.statemachine.storage;
 
 import java.nio.file.Files;
-
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,11 @@
 package dev.mainstay.simulator.cluster;
 
+import dev.mainstay.jepsen.cluster.arena.Operator;
 import dev.mainstay.jepsen.history.Recorder;
 import dev.mainstay.jepsen.nemesis.ReadLeaseChanges;
 import dev.mainstay.simulator.machine.Disk;
+import dev.mainstay.simulator.machine.Network.Fate;
+import dev.mainstay.simulator.machine.Network.Packet;
 import dev.mainstay.simulator.machine.SimulatedProcess;
 import dev.mainstay.support.Deadline;
 import java.io.IOException;
@@ -19,13 +22,12 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
-import dev.mainstay.jepsen.cluster.arena.Operator;
-import dev.mainstay.simulator.machine.Network.Fate;
-import dev.mainstay.simulator.machine.Network.Packet;
 
 /// Carries out one fault on its own thread, and records it as `torture` does. Faults of the network
 /// spare the connections of clients.
 public final class Injection {
+
+    private static final int NOTICE_MILLIS = 300;
 
     private final SimulatedCluster cluster;
     private final PlannedFault fault;
@@ -49,13 +51,22 @@ public final class Injection {
     }
 
     /// Carries out the faults, and returns when all are healed.
-    public static void runAll(SimulatedCluster cluster, List<PlannedFault> faults, Recorder recorder) throws InterruptedException, ExecutionException {
+    ///
+    /// @param announce runs shortly before each fault
+    public static void runAll(
+            SimulatedCluster cluster,
+            List<PlannedFault> faults,
+            Recorder recorder,
+            Runnable announce)
+            throws InterruptedException, ExecutionException {
         var started = new ArrayList<Future<?>>();
         for (var fault : faults) {
             if (!fault.overlaps()) {
                 awaitAll(started);
             }
-            Thread.sleep(fault.delayMillis());
+            Thread.sleep(Math.max(0, fault.delayMillis() - NOTICE_MILLIS));
+            announce.run();
+            Thread.sleep(Math.min(fault.delayMillis(), NOTICE_MILLIS));
             var task = new FutureTask<>(() -> new Injection(cluster, fault).record(recorder));
             Thread.ofPlatform().name(fault.kind().toString()).start(task);
             started.add(task);
@@ -63,7 +74,8 @@ public final class Injection {
         awaitAll(started);
     }
 
-    private static void awaitAll(List<Future<?>> tasks) throws InterruptedException, ExecutionException {
+    private static void awaitAll(List<Future<?>> tasks)
+            throws InterruptedException, ExecutionException {
         for (var task : tasks) {
             task.get();
         }
@@ -77,11 +89,13 @@ public final class Injection {
         var whom = "%s, while %s leads".formatted(targets, cluster.leader());
         var began = recorder.fault(fault.kind().toString(), whom);
         inject();
-        recorder.healed(began, Map.of(
-                "description", whom + detail,
-                "targets", targets.stream().map(node -> (long) node.number).toList(),
-                "since", began.nanos(),
-                "until", recorder.nanos()));
+        recorder.healed(
+                began,
+                Map.of(
+                        "description", whom + detail,
+                        "targets", targets.stream().map(node -> (long) node.number).toList(),
+                        "since", began.nanos(),
+                        "until", recorder.nanos()));
         return fault;
     }
 
@@ -99,7 +113,11 @@ public final class Injection {
             case CUT_OUT -> impair(packet -> packet.from().equals(target.host), Fate.DROPPED, 0);
             case CUT_LINKS -> cutLinks();
             case DELAY -> impair(this::touchesTarget, Fate.ARRIVES, chooseMillis(5, 150));
-            case LOSS -> impair(packet -> touchesTarget(packet) && random.nextInt(20) == 0, Fate.DROPPED, 0);
+            case LOSS ->
+                    impair(
+                            packet -> touchesTarget(packet) && random.nextInt(20) == 0,
+                            Fate.DROPPED,
+                            0);
             case BLOCK_GRPC -> block(SimulatedNode.GRPC_PORT);
             case BLOCK_RAFT -> block(SimulatedNode.RAFT_PORT);
             case RESET -> repeat(500, 3_000, this::reset);
@@ -127,7 +145,8 @@ public final class Injection {
         Thread.sleep(end.remaining());
     }
 
-    private void repeat(int pauseMillisMin, int pauseMillisMax, Step step) throws InterruptedException {
+    private void repeat(int pauseMillisMin, int pauseMillisMax, Step step)
+            throws InterruptedException {
         while (!end.hasPassed()) {
             step.run();
             var _ = end.sleep(Duration.ofMillis(random.nextInt(pauseMillisMin, pauseMillisMax)));
@@ -157,17 +176,26 @@ public final class Injection {
     }
 
     private static boolean isBetweenNodes(Packet packet) {
-        return !packet.from().equals(packet.to()) && packet.from().toString().startsWith("n") && packet.to().toString().startsWith("n");
+        return !packet.from().equals(packet.to())
+                && packet.from().toString().startsWith("n")
+                && packet.to().toString().startsWith("n");
     }
 
-    private void impair(Predicate<Packet> hits, Fate fate, long millis) throws InterruptedException {
-        var heal = cluster.network().impair(packet -> isBetweenNodes(packet) && hits.test(packet), fate, Duration.ofMillis(millis));
+    private void impair(Predicate<Packet> hits, Fate fate, long millis)
+            throws InterruptedException {
+        var heal =
+                cluster.network()
+                        .impair(
+                                packet -> isBetweenNodes(packet) && hits.test(packet),
+                                fate,
+                                Duration.ofMillis(millis));
         hold();
         heal.run();
     }
 
     private void cutLinks() throws InterruptedException {
-        var cuts = cluster.nodes().stream().map(_ -> List.of(anyNode().host, anyNode().host)).toList();
+        var cuts =
+                cluster.nodes().stream().map(_ -> List.of(anyNode().host, anyNode().host)).toList();
         detail = ", from and to " + cuts;
         impair(packet -> cuts.contains(List.of(packet.from(), packet.to())), Fate.DROPPED, 0);
     }
@@ -175,15 +203,29 @@ public final class Injection {
     private void block(int port) throws InterruptedException {
         var fate = random.nextBoolean() ? Fate.DROPPED : Fate.REJECTED;
         boolean isOnlyNew = random.nextInt(3) == 0;
-        detail = ", %s %s".formatted(isOnlyNew ? "new connections" : "all packets", fate.name().toLowerCase(Locale.ROOT));
-        impair(packet -> packet.server().equals(target.host) && packet.port() == port && (packet.isNew() || !isOnlyNew), fate, 0);
+        detail =
+                ", %s %s"
+                        .formatted(
+                                isOnlyNew ? "new connections" : "all packets",
+                                fate.name().toLowerCase(Locale.ROOT));
+        impair(
+                packet ->
+                        packet.server().equals(target.host)
+                                && packet.port() == port
+                                && (packet.isNew() || !isOnlyNew),
+                fate,
+                0);
     }
 
     private void reset() {
         int port = random.nextBoolean() ? SimulatedNode.GRPC_PORT : SimulatedNode.RAFT_PORT;
         var ends = List.of(target.host, anyNode().host);
         Trace.current().add("resets port %d between %s".formatted(port, ends));
-        cluster.network().reset(packet -> packet.port() == port && ends.contains(packet.from()) && ends.contains(packet.to()));
+        cluster.network()
+                .reset(packet ->
+                        packet.port() == port
+                                && ends.contains(packet.from())
+                                && ends.contains(packet.to()));
     }
 
     private void slowDown(BiConsumer<Disk, Duration> how, long millis) throws InterruptedException {
@@ -195,18 +237,24 @@ public final class Injection {
     private void switchOver() {
         var nodes = cluster.nodes();
         var leader = cluster.leader();
-        var next = nodes.get((nodes.indexOf(leader) + random.nextInt(1, nodes.size())) % nodes.size());
+        var next =
+                nodes.get((nodes.indexOf(leader) + random.nextInt(1, nodes.size())) % nodes.size());
         Trace.current().add("asks %s to hand over to %s".formatted(leader, next));
         var _ = Operator.transfer(leader.endpoint(), next.toString());
     }
 
     private void jumpClock() throws InterruptedException {
-        target.host.setWallOffset(Duration.ofMillis(chooseMillis(100, 100_000_000) * (random.nextBoolean() ? 1 : -1)));
+        target.host.setWallOffset(
+                Duration.ofMillis(
+                        chooseMillis(100, 100_000_000) * (random.nextBoolean() ? 1 : -1)));
         hold();
         target.host.setWallOffset(Duration.ZERO);
     }
 
     private void changeReadLeases() {
-        var _ = cluster.tryExecute("alter system set ha.read_leases = '%s'".formatted(ReadLeaseChanges.VALUES.get(random.nextInt(3))));
+        var _ =
+                cluster.tryExecute(
+                        "alter system set ha.read_leases = '%s'"
+                                .formatted(ReadLeaseChanges.VALUES.get(random.nextInt(3))));
     }
 }

@@ -1,6 +1,8 @@
 package dev.mainstay.simulator.cluster;
 
+import com.google.common.base.Throwables;
 import dev.mainstay.simulator.machine.Replaces;
+import dev.mainstay.simulator.machine.Replaces.Scope;
 import dev.mainstay.simulator.machine.Statics;
 import dev.mainstay.statemachine.storage.ByteStore;
 import dev.mainstay.statemachine.storage.RocksSettings;
@@ -8,9 +10,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
-import dev.mainstay.simulator.machine.Replaces.Scope;
 
-/// Replaces the methods by which the product and Ratis reach RocksDB, thresholds and the real process.
+/// Replaces the methods by which the product and Ratis reach RocksDB, thresholds and the real
+/// process.
 public final class ProductCalls {
 
     private static final String STORE = "dev.mainstay.statemachine.storage.ByteStore";
@@ -31,7 +33,10 @@ public final class ProductCalls {
 
     @Replaces(value = THRESHOLDS, scope = Scope.ALL_THREADS)
     public static long of(long usual, long tiny) {
-        return new SplittableRandom((thresholdSeed * 1_000_003 + usual) * 31 + tiny).nextInt(100) < tinyPercent ? tiny : usual;
+        return new SplittableRandom((thresholdSeed * 1_000_003 + usual) * 31 + tiny).nextInt(100)
+                        < tinyPercent
+                ? tiny
+                : usual;
     }
 
     @Replaces(value = THRESHOLDS, scope = Scope.ALL_THREADS)
@@ -56,7 +61,13 @@ public final class ProductCalls {
 
     @Replaces("dev.mainstay.server.telemetry.Journal")
     public static void fatal(int exitCode, String line, @Nullable Throwable cause) {
-        Trace.current().add("FATAL " + line + (cause == null ? "" : "\n" + com.google.common.base.Throwables.getStackTraceAsString(cause)));
+        Trace.current()
+                .add(
+                        "FATAL "
+                                + line
+                                + (cause == null
+                                        ? ""
+                                        : "\n" + Throwables.getStackTraceAsString(cause)));
         Runtime.getRuntime().halt(exitCode);
     }
 

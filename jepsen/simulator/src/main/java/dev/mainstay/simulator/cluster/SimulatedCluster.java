@@ -2,8 +2,11 @@ package dev.mainstay.simulator.cluster;
 
 import dev.mainstay.consensus.Bootstrap;
 import dev.mainstay.consensus.Member;
+import dev.mainstay.jepsen.cluster.Directories;
 import dev.mainstay.jepsen.cluster.MemberDigests;
 import dev.mainstay.jepsen.cluster.NodeSql;
+import dev.mainstay.jepsen.cluster.NodeStatus;
+import dev.mainstay.jepsen.cluster.arena.Operator;
 import dev.mainstay.server.cli.remote.MemberAddresses;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.ConfigLoader;
@@ -17,25 +20,30 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.BooleanSupplier;
-import dev.mainstay.jepsen.cluster.Directories;
-import dev.mainstay.jepsen.cluster.arena.Operator;
 
-/// The voters of one cluster, and what an operator does with them. Its methods block a simulated thread.
+/// The voters of one cluster, and what an operator does with them. Its methods block a simulated
+/// thread.
 public record SimulatedCluster(Network network, List<SimulatedNode> nodes) {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration POLL = Duration.ofMillis(300);
 
     /// Creates hosts and folders, and starts nothing.
     ///
     /// @param first the number of the first host
     /// @param clockPercents the rate of each node's monotonic clock
-    public static SimulatedCluster of(Scheduler scheduler, Path folder, int first, List<Integer> clockPercents, Map<String, String> settings) throws IOException {
+    public static SimulatedCluster of(
+            Scheduler scheduler,
+            Path folder,
+            int first,
+            List<Integer> clockPercents,
+            Map<String, String> settings)
+            throws IOException {
         var nodes = new ArrayList<SimulatedNode>();
         for (int percent : clockPercents) {
-            nodes.add(new SimulatedNode(scheduler, first + nodes.size(), percent, folder, settings));
+            nodes.add(
+                    new SimulatedNode(scheduler, first + nodes.size(), percent, folder, settings));
         }
         return new SimulatedCluster(scheduler.network(), List.copyOf(nodes));
     }
@@ -69,7 +77,10 @@ public record SimulatedCluster(Network network, List<SimulatedNode> nodes) {
     /// Ends the simulation with a finding unless the condition comes true in time.
     static void await(String what, BooleanSupplier condition) throws InterruptedException {
         if (!Deadline.in(PATIENCE).await(POLL, condition)) {
-            Trace.current().fail("no progress", "not within %d s: %s".formatted(PATIENCE.toSeconds(), what));
+            Trace.current()
+                    .fail(
+                            "no progress",
+                            "not within %d s: %s".formatted(PATIENCE.toSeconds(), what));
         }
     }
 
@@ -97,18 +108,28 @@ public record SimulatedCluster(Network network, List<SimulatedNode> nodes) {
         node.beginOutage();
         node.host.losePower();
         Directories.delete(node.data());
-        await(node + " is removed", () -> {
-            var asked = leader().endpoint();
-            var members = Operator.members(asked);
-            return !members.isEmpty() && members.stream().filter(member -> member.getName().equals(node.toString())).allMatch(member -> Operator.remove(asked, member));
-        });
-        await(node + " has joined", () -> {
-            if (!node.process().isAlive()) {
-                node.start("--join", nodes.get((nodes.indexOf(node) + 1) % nodes.size()).endpoint());
-            }
-            var voters = "select count(*) from ha.nodes where name = '%s' and role in ('leader', 'follower')";
-            return NodeSql.value(node.endpoint(), voters.formatted(node)).equals(Optional.of("1"));
-        });
+        await(
+                node + " is removed",
+                () -> {
+                    var asked = leader().endpoint();
+                    var members = Operator.members(asked);
+                    return !members.isEmpty()
+                            && members.stream()
+                                    .filter(member -> member.getName().equals(node.toString()))
+                                    .allMatch(member -> Operator.remove(asked, member));
+                });
+        await(
+                node + " has joined",
+                () -> {
+                    if (!node.process().isAlive()) {
+                        node.start(
+                                "--join",
+                                nodes.get((nodes.indexOf(node) + 1) % nodes.size()).endpoint());
+                    }
+                    long self = NodeStatus.of(node.endpoint()).map(NodeStatus::member).orElse(0L);
+                    return Operator.members(leader().endpoint()).stream()
+                            .anyMatch(member -> member.getId() == self);
+                });
         node.endOutage();
     }
 

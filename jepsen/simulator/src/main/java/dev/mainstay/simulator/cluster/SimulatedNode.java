@@ -1,5 +1,6 @@
 package dev.mainstay.simulator.cluster;
 
+import dev.mainstay.server.Main;
 import dev.mainstay.simulator.machine.Host;
 import dev.mainstay.simulator.machine.Scheduler;
 import dev.mainstay.simulator.machine.SimulatedProcess;
@@ -14,7 +15,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import dev.mainstay.server.Main;
 
 /// A host that runs `mainstay server`, with its folder. Faults that overlap may each take it down.
 public final class SimulatedNode {
@@ -32,7 +32,13 @@ public final class SimulatedNode {
     private int outages;
 
     /// @param number the node's number among all hosts of the simulation
-    SimulatedNode(Scheduler scheduler, int number, int clockPercent, Path parent, Map<String, String> settings) throws IOException {
+    SimulatedNode(
+            Scheduler scheduler,
+            int number,
+            int clockPercent,
+            Path parent,
+            Map<String, String> settings)
+            throws IOException {
         this.number = number;
         host = new Host(scheduler, "n" + number, "127.0.1." + (10 + number), clockPercent);
         folder = parent.resolve(host.toString());
@@ -40,7 +46,11 @@ public final class SimulatedNode {
         all.put("node.name", host.toString());
         all.put("node.directory", Files.createDirectories(data()).toString());
         all.put("listen.host", host.address().getHostAddress());
-        Files.write(configuration(), all.entrySet().stream().map(each -> "%s = \"%s\"".formatted(each.getKey(), each.getValue())).toList());
+        Files.write(
+                configuration(),
+                all.entrySet().stream()
+                        .map(each -> "%s = \"%s\"".formatted(each.getKey(), each.getValue()))
+                        .toList());
     }
 
     Path configuration() {
@@ -104,8 +114,14 @@ public final class SimulatedNode {
     public void checkAlive() {
         if (outages == 0 && process != null && !process.isAlive()) {
             var trace = Trace.current();
-            var last = trace.lines().reversed().stream().filter(line -> line.startsWith(" " + host + " ", line.indexOf(' '))).findFirst();
-            trace.fail("exit", "%s has ended with code %d: %s".formatted(host, process.exitCode(), last.orElse("")));
+            var last =
+                    trace.lines().reversed().stream()
+                            .filter(line -> line.startsWith(" " + host + " ", line.indexOf(' ')))
+                            .findFirst();
+            trace.fail(
+                    "exit",
+                    "%s has ended with code %d: %s"
+                            .formatted(host, process.exitCode(), last.orElse("")));
         }
     }
 

@@ -7,10 +7,10 @@ import dev.mainstay.statemachine.storage.ByteCursor;
 import dev.mainstay.statemachine.storage.ByteSnapshot;
 import dev.mainstay.statemachine.storage.ByteStore;
 import dev.mainstay.statemachine.storage.ColumnFamily;
+import dev.mainstay.statemachine.storage.MemoryByteStore;
 import java.nio.file.Path;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import dev.mainstay.statemachine.storage.MemoryByteStore;
 
 /// Takes the place of RocksDB. The rows are in memory, and a flush writes all of them to one file.
 /// So a process that ends loses what it has not flushed, as it does with RocksDB.
@@ -39,7 +39,8 @@ final class SimulatedStore implements ByteStore {
     }
 
     @Override
-    public ByteCursor scan(ColumnFamily family, byte[] from, byte @Nullable [] to, boolean descending) {
+    public ByteCursor scan(
+            ColumnFamily family, byte[] from, byte @Nullable [] to, boolean descending) {
         return rows.scan(family, from, to, descending);
     }
 

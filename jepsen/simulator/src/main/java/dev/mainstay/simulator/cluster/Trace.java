@@ -1,11 +1,19 @@
 package dev.mainstay.simulator.cluster;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.ThrowableProxyUtil;
+import ch.qos.logback.core.UnsynchronizedAppenderBase;
+import ch.qos.logback.core.spi.FilterReply;
+import com.google.common.base.Throwables;
 import dev.mainstay.server.telemetry.Journal;
 import dev.mainstay.server.telemetry.RatisNoise;
 import dev.mainstay.simulator.machine.Host;
 import dev.mainstay.simulator.machine.Scheduler;
 import dev.mainstay.simulator.machine.SimulatedProcess;
 import java.io.PrintStream;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,12 +22,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.classic.spi.ThrowableProxyUtil;
-import ch.qos.logback.core.UnsynchronizedAppenderBase;
-import ch.qos.logback.core.spi.FilterReply;
 import org.slf4j.LoggerFactory;
 
 /// All that one simulation has said, in order: the nodes' journals, the clients' calls, the faults,
@@ -59,14 +61,15 @@ public final class Trace {
     private static void capture() {
         var root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
         root.detachAndStopAllAppenders();
-        var appender = new UnsynchronizedAppenderBase<ILoggingEvent>() {
-            @Override
-            protected void append(ILoggingEvent event) {
-                if (Scheduler.isSimulating()) {
-                    current().log(event);
-                }
-            }
-        };
+        var appender =
+                new UnsynchronizedAppenderBase<ILoggingEvent>() {
+                    @Override
+                    protected void append(ILoggingEvent event) {
+                        if (Scheduler.isSimulating()) {
+                            current().log(event);
+                        }
+                    }
+                };
         appender.start();
         root.addAppender(appender);
         Journal.open();
@@ -79,7 +82,9 @@ public final class Trace {
             @Override
             public void write(byte[] bytes, int from, int length) {
                 if (Scheduler.isSimulating()) {
-                    new String(bytes, from, length, StandardCharsets.UTF_8).lines().forEach(current()::add);
+                    new String(bytes, from, length, StandardCharsets.UTF_8)
+                            .lines()
+                            .forEach(current()::add);
                 } else {
                     super.write(bytes, from, length);
                 }
@@ -89,17 +94,22 @@ public final class Trace {
 
     private void log(ILoggingEvent event) {
         var host = SimulatedProcess.current().host();
-        if (filters.computeIfAbsent(host.toString(), _ -> new RatisNoise()).decide(event) == FilterReply.DENY) {
+        if (filters.computeIfAbsent(host.toString(), _ -> new RatisNoise()).decide(event)
+                == FilterReply.DENY) {
             return;
         }
         var logger = event.getLoggerName().substring(event.getLoggerName().lastIndexOf('.') + 1);
         var text = event.getLevel() + " " + logger + " " + event.getFormattedMessage();
         var cause = event.getThrowableProxy();
         var stack = cause == null ? "" : "\n" + ThrowableProxyUtil.asString(cause);
-        if (event.getLevel().isGreaterOrEqual(Level.ERROR) || (text + stack).contains("AssertionError")) {
+        if (event.getLevel().isGreaterOrEqual(Level.ERROR)
+                || (text + stack).contains("AssertionError")) {
             fail("error of " + logger, text + stack);
         } else {
-            add(cause == null ? text : text + ": " + cause.getClassName() + ": " + cause.getMessage());
+            add(
+                    cause == null
+                            ? text
+                            : text + ": " + cause.getClassName() + ": " + cause.getMessage());
         }
         if (ELECTED.matcher(text).find()) {
             leaders.add(host);
@@ -109,7 +119,7 @@ public final class Trace {
     /// Adds a line, with the time in seconds and the calling thread's host.
     public void add(String text) {
         var host = Scheduler.isSimulating() ? SimulatedProcess.current().host() + " " : "";
-        lines.add(java.math.BigDecimal.valueOf(scheduler.now() / 1_000, 6) + " " + host + text);
+        lines.add(BigDecimal.valueOf(scheduler.now() / 1_000, 6) + " " + host + text);
     }
 
     public void fail(String kind, String text) {
@@ -118,7 +128,7 @@ public final class Trace {
     }
 
     public void fail(String kind, Throwable cause) {
-        fail(kind, com.google.common.base.Throwables.getStackTraceAsString(cause));
+        fail(kind, Throwables.getStackTraceAsString(cause));
     }
 
     public List<String> lines() {

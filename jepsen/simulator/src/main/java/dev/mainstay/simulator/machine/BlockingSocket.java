@@ -40,8 +40,16 @@ final class BlockingSocket extends SocketImpl {
             return;
         }
         var thread = SimulatedThread.current().visible;
-        BooleanSupplier isInterrupted = () -> thread instanceof Threads.InterruptibleThread && thread.isInterrupted();
-        if (!connection().waiters.await(() -> condition.getAsBoolean() || connection().isClosed || isInterrupted.getAsBoolean(), millis)) {
+        BooleanSupplier isInterrupted =
+                () -> thread instanceof Threads.InterruptibleThread && thread.isInterrupted();
+        if (!connection()
+                .waiters
+                .await(
+                        () ->
+                                condition.getAsBoolean()
+                                        || connection().isClosed
+                                        || isInterrupted.getAsBoolean(),
+                        millis)) {
             throw new SocketTimeoutException(what + " timed out");
         }
         if (connection().isClosed || !condition.getAsBoolean()) {

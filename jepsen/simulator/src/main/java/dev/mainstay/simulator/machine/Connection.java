@@ -59,7 +59,12 @@ final class Connection implements Closeable {
     }
 
     Network.Packet packet() {
-        return new Network.Packet(host, peerHost, localPort == serverPort ? host : peerHost, serverPort, !isEstablished);
+        return new Network.Packet(
+                host,
+                peerHost,
+                localPort == serverPort ? host : peerHost,
+                serverPort,
+                !isEstablished);
     }
 
     void bind(int port) throws BindException {
@@ -160,15 +165,19 @@ final class Connection implements Closeable {
         if (!segment.equals(sent.peek())) {
             return;
         }
-        switch (retransmits == RETRANSMITS_MAX ? Network.Fate.REJECTED : scheduler.network.fate(packet())) {
+        switch (retransmits == RETRANSMITS_MAX || !host.isOn
+                ? Network.Fate.REJECTED
+                : scheduler.network.fate(packet())) {
             case ARRIVES -> {
                 sent.remove();
                 scheduleNext();
                 segment.arrival.run();
             }
-            case DROPPED -> scheduler.after(
-                    (isEstablished ? RETRANSMIT_NANOS : RETRANSMIT_CONNECT_NANOS) << retransmits,
-                    () -> deliver(segment, retransmits + 1));
+            case DROPPED ->
+                    scheduler.after(
+                            (isEstablished ? RETRANSMIT_NANOS : RETRANSMIT_CONNECT_NANOS)
+                                    << retransmits,
+                            () -> deliver(segment, retransmits + 1));
             case REJECTED -> reset();
         }
     }
@@ -203,7 +212,7 @@ final class Connection implements Closeable {
         while (into.hasRemaining() && !received.isEmpty()) {
             var next = received.getFirst();
             int length = Math.min(into.remaining(), next.remaining());
-            into.put(next.array(), next.position(), length);
+            into.put(next.slice(next.position(), length));
             count += length;
             if (!next.position(next.position() + length).hasRemaining()) {
                 received.remove();

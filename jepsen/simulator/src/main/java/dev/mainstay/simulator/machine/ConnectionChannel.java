@@ -24,27 +24,28 @@ final class ConnectionChannel extends SocketChannel implements SimulatedSelector
     ConnectionChannel(Connection connection) throws IOException {
         super(Sockets.PROVIDER);
         this.connection = connection;
-        socket = new Socket(new BlockingSocket(connection)) {
-            @Override
-            public SocketAddress getLocalSocketAddress() {
-                return connection.local();
-            }
+        socket =
+                new Socket(new BlockingSocket(connection)) {
+                    @Override
+                    public SocketAddress getLocalSocketAddress() {
+                        return connection.local();
+                    }
 
-            @Override
-            public @Nullable SocketAddress getRemoteSocketAddress() {
-                return connection.remote;
-            }
+                    @Override
+                    public @Nullable SocketAddress getRemoteSocketAddress() {
+                        return connection.remote;
+                    }
 
-            @Override
-            public boolean isInputShutdown() {
-                return connection.isInputShut;
-            }
+                    @Override
+                    public boolean isInputShutdown() {
+                        return connection.isInputShut;
+                    }
 
-            @Override
-            public boolean isOutputShutdown() {
-                return connection.isOutputShut;
-            }
-        };
+                    @Override
+                    public boolean isOutputShutdown() {
+                        return connection.isOutputShut;
+                    }
+                };
     }
 
     @Override
@@ -57,7 +58,8 @@ final class ConnectionChannel extends SocketChannel implements SimulatedSelector
         if (!isConnected()) {
             return connection.isEstablished || connection.isReset ? SelectionKey.OP_CONNECT : 0;
         }
-        return (connection.isReadable() ? SelectionKey.OP_READ : 0) | (connection.isWritable() ? SelectionKey.OP_WRITE : 0);
+        return (connection.isReadable() ? SelectionKey.OP_READ : 0)
+                | (connection.isWritable() ? SelectionKey.OP_WRITE : 0);
     }
 
     @Override

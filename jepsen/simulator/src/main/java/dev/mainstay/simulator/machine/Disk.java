@@ -3,7 +3,6 @@ package dev.mainstay.simulator.machine;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -14,8 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 
-/// A host's disk. The files are real ones, but a sync takes only simulated time, and a loss of power
-/// undoes the latest writes of channels that were not synced. Changes of folders are durable at once.
+/// A host's disk. The files are real ones, but a sync takes only simulated time, and a loss of
+/// power undoes the latest writes of channels that were not synced. Changes of folders are durable
+/// at once.
 public final class Disk {
 
     private final RandomGenerator random;
@@ -27,7 +27,7 @@ public final class Disk {
     private long applyNanos;
 
     /// The state of a part of a file before a write.
-    private record Undo(long position, ByteBuffer bytes, long size) {}
+    private record Undo(long position, byte[] bytes, long size) {}
 
     /// @param file stays open when the program closes or renames the file
     private record DirtyFile(RandomAccessFile file, List<Undo> writes) {}
@@ -59,7 +59,9 @@ public final class Disk {
     Object track(Path path) throws IOException {
         var key = key(path);
         if (!dirty.containsKey(key)) {
-            dirty.put(key, new DirtyFile(new RandomAccessFile(path.toFile(), "rw"), new ArrayList<>()));
+            dirty.put(
+                    key,
+                    new DirtyFile(new RandomAccessFile(path.toFile(), "rw"), new ArrayList<>()));
         }
         return key;
     }
@@ -75,7 +77,7 @@ public final class Disk {
             var old = new byte[(int) Math.max(0, Math.min(length, size - position))];
             entry.file.seek(position);
             entry.file.readFully(old);
-            entry.writes.add(new Undo(position, ByteBuffer.wrap(old), size));
+            entry.writes.add(new Undo(position, old, size));
         }
     }
 
@@ -95,7 +97,7 @@ public final class Disk {
                     int kept = random.nextBoolean() ? 0 : random.nextInt(entry.writes.size() + 1);
                     for (var undo : entry.writes.subList(kept, entry.writes.size()).reversed()) {
                         file.seek(undo.position);
-                        file.write(undo.bytes.array());
+                        file.write(undo.bytes);
                         file.setLength(undo.size);
                     }
                 }

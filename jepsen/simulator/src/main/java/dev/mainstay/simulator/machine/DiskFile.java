@@ -21,13 +21,16 @@ final class DiskFile extends FileChannel {
     private final FileChannel real;
     private final Object key;
 
-    DiskFile(Path path, Set<? extends OpenOption> options, FileAttribute<?>[] attributes) throws IOException {
+    DiskFile(Path path, Set<? extends OpenOption> options, FileAttribute<?>[] attributes)
+            throws IOException {
         real = path.getFileSystem().provider().newFileChannel(path, options, attributes);
         process.descriptors.add(real);
         if (options.contains(StandardOpenOption.DELETE_ON_CLOSE)) {
             key = path;
         } else {
-            boolean writes = options.contains(StandardOpenOption.WRITE) || options.contains(StandardOpenOption.APPEND);
+            boolean writes =
+                    options.contains(StandardOpenOption.WRITE)
+                            || options.contains(StandardOpenOption.APPEND);
             key = writes ? disk.track(path) : Disk.key(path);
         }
     }
@@ -61,7 +64,8 @@ final class DiskFile extends FileChannel {
     }
 
     @Override
-    public long transferFrom(ReadableByteChannel source, long position, long count) throws IOException {
+    public long transferFrom(ReadableByteChannel source, long position, long count)
+            throws IOException {
         disk.beforeWrite(key, position, count);
         return real.transferFrom(source, position, count);
     }
@@ -89,7 +93,8 @@ final class DiskFile extends FileChannel {
     }
 
     @Override
-    public long transferTo(long position, long count, WritableByteChannel target) throws IOException {
+    public long transferTo(long position, long count, WritableByteChannel target)
+            throws IOException {
         return real.transferTo(position, count, target);
     }
 

@@ -27,7 +27,9 @@ public final class FileSystemCalls {
     private FileSystemCalls() {}
 
     @Replaces("java.nio.channels.FileChannel")
-    public static FileChannel open(Path path, Set<? extends OpenOption> options, FileAttribute<?>[] attributes) throws IOException {
+    public static FileChannel open(
+            Path path, Set<? extends OpenOption> options, FileAttribute<?>[] attributes)
+            throws IOException {
         return new DiskFile(path, options, attributes);
     }
 
@@ -45,10 +47,15 @@ public final class FileSystemCalls {
 
     /// Lists the files in the order of their names.
     @Replaces(FILES)
-    public static DirectoryStream<Path> newDirectoryStream(Path folder, String glob) throws IOException {
-        PathMatcher wanted = glob.equals("*") ? _ -> true : folder.getFileSystem().getPathMatcher("glob:" + glob);
+    public static DirectoryStream<Path> newDirectoryStream(Path folder, String glob)
+            throws IOException {
+        PathMatcher wanted =
+                glob.equals("*")
+                        ? _ -> true
+                        : folder.getFileSystem().getPathMatcher("glob:" + glob);
         var sorted = new TreeSet<Path>();
-        try (var files = Files.newDirectoryStream(folder, file -> wanted.matches(file.getFileName()))) {
+        try (var files =
+                Files.newDirectoryStream(folder, file -> wanted.matches(file.getFileName()))) {
             files.forEach(sorted::add);
         }
         return new DirectoryStream<>() {

@@ -38,7 +38,9 @@ final class ListenerChannel extends ServerSocketChannel implements SimulatedSele
 
     @Override
     public @Nullable SocketChannel accept() throws IOException {
-        return connection.backlog.isEmpty() ? null : new ConnectionChannel(connection.backlog.remove());
+        return connection.backlog.isEmpty()
+                ? null
+                : new ConnectionChannel(connection.backlog.remove());
     }
 
     @Override

@@ -51,7 +51,10 @@ public final class Network {
     /// Resets the open connections at the end that would send such packets. The other end notices
     /// when it sends.
     public void reset(Predicate<Packet> hits) {
-        connections.stream().filter(end -> hits.test(end.packet())).toList().forEach(Connection::reset);
+        connections.stream()
+                .filter(end -> hits.test(end.packet()))
+                .toList()
+                .forEach(Connection::reset);
     }
 
     /// Ends every process, and closes its files.
@@ -62,7 +65,10 @@ public final class Network {
     long delay(Packet packet) {
         long nanos = latencyNanos;
         for (var impairment : impairments) {
-            nanos += impairment.delayNanos > 0 && impairment.hits.test(packet) ? impairment.delayNanos : 0;
+            nanos +=
+                    impairment.delayNanos > 0 && impairment.hits.test(packet)
+                            ? impairment.delayNanos
+                            : 0;
         }
         return nanos + scheduler.random.nextLong(nanos);
     }

@@ -37,7 +37,9 @@ public final class Scheduler {
     private record Task(long due, long order, Runnable action) implements Comparable<Task> {
         @Override
         public int compareTo(Task other) {
-            return due == other.due ? Long.compare(order, other.order) : Long.compare(due, other.due);
+            return due == other.due
+                    ? Long.compare(order, other.order)
+                    : Long.compare(due, other.due);
         }
     }
 
@@ -92,7 +94,8 @@ public final class Scheduler {
         tasks.add(new Task(now + Math.min(nanos, Long.MAX_VALUE / 2), added++, action));
     }
 
-    /// Schedules a step. One step in a hundred is much later, as if its thread had lost the processor.
+    /// Schedules a step. One step in a hundred is much later, as if its thread had lost the
+    /// processor.
     void submit(SimulatedThread thread, Runnable continuation) {
         long most = random.nextInt(100) == 0 ? 30 * wakeNanosMax : wakeNanosMax;
         after(1 + random.nextLong(most), () -> step(thread, continuation));
@@ -115,7 +118,8 @@ public final class Scheduler {
             running = null;
             if (!process.isAlive()) {
                 thread.abandon();
-            } else if (VirtualThreads.waitsForMonitor(thread.virtual) && !monitorWaiters.contains(thread)) {
+            } else if (VirtualThreads.waitsForMonitor(thread.virtual)
+                    && !monitorWaiters.contains(thread)) {
                 monitorWaiters.add(thread);
             }
             wakeMonitorWaiters();
@@ -142,6 +146,7 @@ public final class Scheduler {
     /// Returns a random number for the running step. It depends on no other step's draws, so a
     /// library that draws only once in a JVM disturbs little.
     long draw() {
-        return new SplittableRandom(seed * 0x2545_F491_4F6C_DD1DL + (steps << 20) + draws++).nextLong();
+        return new SplittableRandom(seed * 0x2545_F491_4F6C_DD1DL + (steps << 20) + draws++)
+                .nextLong();
     }
 }

@@ -1,7 +1,5 @@
 package dev.mainstay.simulator.machine;
 
-import java.util.stream.Collectors;
-
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -12,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// A program that runs on a [Host], with its own threads, sockets, files and some static fields.
@@ -52,7 +51,8 @@ public final class SimulatedProcess {
 
     void start(Thread visible) {
         var thread = new SimulatedThread(this, visible, ++threadsStarted);
-        if (endedThreads.contains(visible.threadId()) || threads.putIfAbsent(visible.threadId(), thread) != null) {
+        if (endedThreads.contains(visible.threadId())
+                || threads.putIfAbsent(visible.threadId(), thread) != null) {
             throw new IllegalThreadStateException();
         }
         thread.virtual.start();
@@ -110,7 +110,9 @@ public final class SimulatedProcess {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        threads.values().stream().filter(thread -> !thread.equals(Scheduler.running)).forEach(SimulatedThread::abandon);
+        threads.values().stream()
+                .filter(thread -> !thread.equals(Scheduler.running))
+                .forEach(SimulatedThread::abandon);
         threads.clear();
         statics.clear();
         shutdownHooks.clear();

@@ -34,7 +34,9 @@ final class SimulatedThread {
         this.number = number;
         scheduler = process.host().scheduler;
         var link = executor;
-        virtual = VirtualThreads.create(step -> Objects.requireNonNull(link.get()).execute(step), this::run);
+        virtual =
+                VirtualThreads.create(
+                        step -> Objects.requireNonNull(link.get()).execute(step), this::run);
     }
 
     static SimulatedThread current() {
@@ -47,7 +49,8 @@ final class SimulatedThread {
             visible.run();
         } catch (Throwable e) {
             var own = visible.getUncaughtExceptionHandler();
-            (own == null || own instanceof ThreadGroup ? process.uncaughtHandler : own).uncaughtException(visible, e);
+            (own == null || own instanceof ThreadGroup ? process.uncaughtHandler : own)
+                    .uncaughtException(visible, e);
         } finally {
             process.threads.remove(visible.threadId());
             process.endedThreads.add(visible.threadId());
@@ -71,11 +74,13 @@ final class SimulatedThread {
         var isWaiting = new AtomicBoolean();
         while (!condition.getAsBoolean() && scheduler.now() - began < nanos) {
             if (nanos != FOR_EVER && !isWaiting.getAndSet(true)) {
-                scheduler.after(nanos, () -> {
-                    if (isWaiting.get()) {
-                        wake();
-                    }
-                });
+                scheduler.after(
+                        nanos,
+                        () -> {
+                            if (isWaiting.get()) {
+                                wake();
+                            }
+                        });
             }
             isSuspended = true;
             Thread.yield();

@@ -41,7 +41,8 @@ public final class Statics {
     }
 
     static boolean isInClassInitializer() {
-        return StackWalker.getInstance().walk(frames -> frames.anyMatch(frame -> frame.getMethodName().equals("<clinit>")));
+        return StackWalker.getInstance()
+                .walk(frames -> frames.anyMatch(frame -> frame.getMethodName().equals("<clinit>")));
     }
 
     public static void register(Class<?> withThresholds) {

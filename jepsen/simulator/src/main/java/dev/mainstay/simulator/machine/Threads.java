@@ -1,5 +1,10 @@
 package dev.mainstay.simulator.machine;
 
+import static dev.mainstay.simulator.machine.Replaces.Scope.ALL_THREADS;
+import static dev.mainstay.simulator.machine.Replaces.Scope.APPLICATION_CALLS;
+
+import java.lang.ref.Cleaner;
+import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -11,10 +16,6 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
-import static dev.mainstay.simulator.machine.Replaces.Scope.ALL_THREADS;
-import static dev.mainstay.simulator.machine.Replaces.Scope.APPLICATION_CALLS;
-
-import java.lang.ref.Cleaner;
 
 /// Replaces the JDK's methods that start, find, wake and end threads and processes.
 public final class Threads {
@@ -42,23 +43,29 @@ public final class Threads {
 
     @Replaces(value = THREAD, scope = APPLICATION_CALLS)
     public static Thread currentThread() {
-        return Scheduler.isSimulating() ? SimulatedThread.current().visible : Thread.currentThread();
+        return Scheduler.isSimulating()
+                ? SimulatedThread.current().visible
+                : Thread.currentThread();
     }
 
     @Replaces(value = THREAD, scope = APPLICATION_CALLS)
     public static long threadId(Thread thread) {
-        return Scheduler.isSimulating() ? find(thread).map(found -> found.number).orElse(0L) : thread.threadId();
+        return Scheduler.isSimulating()
+                ? find(thread).map(found -> found.number).orElse(0L)
+                : thread.threadId();
     }
 
     @Replaces("java.lang.ThreadBuilders")
-    public static Thread newVirtualThread(Executor scheduler, @Nullable String name, int flags, Runnable task) {
+    public static Thread newVirtualThread(
+            Executor scheduler, @Nullable String name, int flags, Runnable task) {
         return new InterruptibleThread(task, Objects.requireNonNullElse(name, "virtual"));
     }
 
     @Replaces(THREAD)
     public static void start(Thread thread) {
         if (thread instanceof ForkJoinWorkerThread) {
-            throw new AssertionError("all simulated processes would share the thread " + thread.getName());
+            throw new AssertionError(
+                    "all simulated processes would share the thread " + thread.getName());
         }
         SimulatedProcess.current().start(thread);
     }
@@ -70,10 +77,11 @@ public final class Threads {
 
     @Replaces(THREAD)
     public static void interrupt(Thread thread) {
-        find(thread).ifPresent(found -> {
-            found.virtual.interrupt();
-            found.wake();
-        });
+        find(thread)
+                .ifPresent(found -> {
+                    found.virtual.interrupt();
+                    found.wake();
+                });
     }
 
     @Replaces(THREAD)
@@ -94,14 +102,19 @@ public final class Threads {
     @Replaces(THREAD)
     public static Thread.State threadState(Thread thread) {
         boolean hasEnded = SimulatedProcess.current().endedThreads.contains(thread.threadId());
-        return find(thread).map(found -> found.virtual.getState()).orElse(hasEnded ? Thread.State.TERMINATED : Thread.State.NEW);
+        return find(thread)
+                .map(found -> found.virtual.getState())
+                .orElse(hasEnded ? Thread.State.TERMINATED : Thread.State.NEW);
     }
 
     @Replaces(THREAD)
     public static void join(Thread thread, long millis) throws InterruptedException {
         var found = find(thread);
         if (found.isPresent()) {
-            var _ = found.get().end.await(millis == 0 ? Integer.MAX_VALUE : millis, TimeUnit.MILLISECONDS);
+            var _ =
+                    found.get()
+                            .end
+                            .await(millis == 0 ? Integer.MAX_VALUE : millis, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -134,6 +147,7 @@ public final class Threads {
     public static void unblockVirtualThreads() {}
 
     @Replaces(VIRTUAL)
+    @SuppressWarnings("DoNotCallSuggester")
     public static void parkOnCarrierThread(Object thread, boolean isTimed, long nanos) {
         throw new AssertionError("a thread waits while it initializes a class");
     }
@@ -158,13 +172,20 @@ public final class Threads {
     public static Executor delayedExecutor(long delay, TimeUnit unit, Executor executor) {
         return task -> {
             // As in the JDK, nobody hears of it if the executor refuses.
-            var _ = startLater(unit.toNanos(delay), new FutureTask<>(() -> executor.execute(task), true));
+            var _ =
+                    startLater(
+                            unit.toNanos(delay),
+                            new FutureTask<>(() -> executor.execute(task), true));
         };
     }
 
     private static Future<?> startLater(long nanos, Runnable task) {
         var process = SimulatedProcess.current();
-        return schedule(process, () -> process.start(new Thread(task, "delayed")), nanos, TimeUnit.NANOSECONDS);
+        return schedule(
+                process,
+                () -> process.start(new Thread(task, "delayed")),
+                nanos,
+                TimeUnit.NANOSECONDS);
     }
 
     @Replaces(value = "java.lang.ref.Cleaner", scope = APPLICATION_CALLS)
@@ -173,9 +194,16 @@ public final class Threads {
     }
 
     /// The garbage collector must run no action of a simulated program.
-    @Replaces(value = "java.lang.ref.Cleaner", scope = APPLICATION_CALLS)
-    public static Cleaner.Cleanable register(@Nullable Cleaner cleaner, Object watched, Runnable action) {
+    @Replaces(value = "java.lang.ref.Cleaner", scope = Replaces.Scope.ALL_CALLS)
+    public static Cleaner.Cleanable register(
+            @Nullable Cleaner cleaner, Object watched, Runnable action) {
         return new FutureTask<>(action, true)::run;
+    }
+
+    /// A thread that lacked direct memory would wait for the garbage collector in real time.
+    @Replaces(value = "java.nio.ByteBuffer", scope = APPLICATION_CALLS)
+    public static ByteBuffer allocateDirect(int bytes) {
+        return bytes < 1 << 20 ? ByteBuffer.allocateDirect(bytes) : ByteBuffer.allocate(bytes);
     }
 
     @Replaces(value = RUNTIME, scope = APPLICATION_CALLS)

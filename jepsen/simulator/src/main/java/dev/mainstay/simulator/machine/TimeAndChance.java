@@ -1,12 +1,13 @@
 package dev.mainstay.simulator.machine;
 
+import static dev.mainstay.simulator.machine.Replaces.Scope.ALL_CALLS;
+import static dev.mainstay.simulator.machine.Replaces.Scope.ALL_THREADS;
+
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.ThreadLocalRandom;
-import static dev.mainstay.simulator.machine.Replaces.Scope.ALL_CALLS;
-import static dev.mainstay.simulator.machine.Replaces.Scope.ALL_THREADS;
 
 /// Replaces the JDK's clocks and its sources of random numbers.
 public final class TimeAndChance {
@@ -15,12 +16,16 @@ public final class TimeAndChance {
 
     @Replaces(value = "java.lang.System", scope = ALL_CALLS)
     public static long nanoTime() {
-        return Scheduler.isSimulating() ? SimulatedProcess.current().host().nanoTime() : System.nanoTime();
+        return Scheduler.isSimulating()
+                ? SimulatedProcess.current().host().nanoTime()
+                : System.nanoTime();
     }
 
     @Replaces(value = "java.lang.System", scope = ALL_CALLS)
     public static long currentTimeMillis() {
-        return Scheduler.isSimulating() ? currentInstant().toEpochMilli() : System.currentTimeMillis();
+        return Scheduler.isSimulating()
+                ? currentInstant().toEpochMilli()
+                : System.currentTimeMillis();
     }
 
     @Replaces("java.time.Clock")
@@ -28,10 +33,13 @@ public final class TimeAndChance {
         return SimulatedProcess.current().host().wallTime();
     }
 
-    /// A class is initialized in only one of a JVM's simulations, so it takes no number of that one.
+    /// A class is initialized in only one of a JVM's simulations, so it takes no number of that
+    /// one.
     @Replaces("java.util.Random")
     public static long seedUniquifier() {
-        return Statics.isInClassInitializer() ? 1 : SimulatedProcess.current().host().scheduler.draw();
+        return Statics.isInClassInitializer()
+                ? 1
+                : SimulatedProcess.current().host().scheduler.draw();
     }
 
     @Replaces("java.util.concurrent.ThreadLocalRandom")

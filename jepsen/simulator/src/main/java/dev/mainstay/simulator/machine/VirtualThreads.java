@@ -2,14 +2,15 @@ package dev.mainstay.simulator.machine;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.lang.reflect.AccessibleObject;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
-import java.lang.reflect.Constructor;
-import java.lang.reflect.Field;
-import java.lang.reflect.Method;
 
 /// The private parts of JDK 25's virtual threads that the scheduler needs. It takes over the two
 /// jobs for which the JDK has threads of its own: timeouts, and waking the waiters of monitors.
@@ -32,7 +33,10 @@ public final class VirtualThreads {
         try {
             var type = Class.forName(NAME);
             var lookup = MethodHandles.privateLookupIn(type, MethodHandles.lookup());
-            NEW = open(type.getDeclaredConstructor(Executor.class, String.class, int.class, Runnable.class));
+            NEW =
+                    open(
+                            type.getDeclaredConstructor(
+                                    Executor.class, String.class, int.class, Runnable.class));
             STATE = lookup.findVarHandle(type, "state", int.class);
             IS_LISTED = lookup.findVarHandle(type, "onWaitingList", boolean.class);
             NEXT = lookup.findVarHandle(type, "next", type);
@@ -41,10 +45,11 @@ public final class VirtualThreads {
             BLOCKED = open(type.getDeclaredField("BLOCKED")).getInt(null);
             WAIT = open(type.getDeclaredField("WAIT")).getInt(null);
             TIMED_WAIT = open(type.getDeclaredField("TIMED_WAIT")).getInt(null);
-            REFERENCES = List.of(
-                    open(type.getDeclaredField("cont")),
-                    open(Thread.class.getDeclaredField("threadLocals")),
-                    open(Thread.class.getDeclaredField("parkBlocker")));
+            REFERENCES =
+                    List.of(
+                            open(type.getDeclaredField("cont")),
+                            open(Thread.class.getDeclaredField("threadLocals")),
+                            open(Thread.class.getDeclaredField("parkBlocker")));
         } catch (ReflectiveOperationException e) {
             throw new LinkageError("the simulator does not know this JDK's virtual threads", e);
         }
@@ -52,7 +57,7 @@ public final class VirtualThreads {
 
     private VirtualThreads() {}
 
-    private static <T extends java.lang.reflect.AccessibleObject> T open(T member) {
+    private static <T extends AccessibleObject> T open(T member) {
         member.setAccessible(true);
         return member;
     }
@@ -81,7 +86,12 @@ public final class VirtualThreads {
             return false;
         }
         var where = thread.getStackTrace()[0].getClassName();
-        return Stream.of("jdk.internal.ref.", "java.lang.ref.", "java.nio.BufferCleaner", "java.util.zip.").anyMatch(where::startsWith);
+        return Stream.of(
+                        "jdk.internal.ref.",
+                        "java.lang.ref.",
+                        "java.nio.BufferCleaner",
+                        "java.util.zip.")
+                .anyMatch(where::startsWith);
     }
 
     /// If the thread's monitor has become free, submits all threads of which that is true.

@@ -1,7 +1,15 @@
 package dev.mainstay.simulator.rewrite;
 
+import static java.lang.constant.ConstantDescs.CD_Class;
+import static java.lang.constant.ConstantDescs.CD_Object;
+import static java.lang.constant.ConstantDescs.CD_String;
+import static java.lang.constant.ConstantDescs.CD_boolean;
+import static java.lang.constant.ConstantDescs.CD_void;
+
+import dev.mainstay.simulator.machine.Replaces.Scope;
 import dev.mainstay.simulator.machine.Scheduler;
 import dev.mainstay.simulator.machine.Statics;
+import dev.mainstay.simulator.rewrite.Rules.Kind;
 import java.lang.classfile.ClassBuilder;
 import java.lang.classfile.ClassElement;
 import java.lang.classfile.ClassFile;
@@ -31,14 +39,6 @@ import java.lang.invoke.MethodHandleInfo;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import static java.lang.constant.ConstantDescs.CD_Class;
-import static java.lang.constant.ConstantDescs.CD_Object;
-import static java.lang.constant.ConstantDescs.CD_String;
-import static java.lang.constant.ConstantDescs.CD_boolean;
-import static java.lang.constant.ConstantDescs.CD_void;
-
-import dev.mainstay.simulator.machine.Replaces.Scope;
-import dev.mainstay.simulator.rewrite.Rules.Kind;
 
 /// Applies the [Rules] to one class. The result has no stack maps, so the JVM must not verify it.
 final class ClassRewriter implements ClassTransform {
@@ -60,13 +60,16 @@ final class ClassRewriter implements ClassTransform {
         this.model = model;
         name = model.thisClass().asInternalName();
         // This executor compares the current thread with the threads that it has made.
-        isApplication = !name.startsWith("java/") || name.contains("ThreadPerTaskExecutor$TaskRunner");
+        isApplication =
+                !name.startsWith("java/") || name.contains("ThreadPerTaskExecutor$TaskRunner");
     }
 
     /// Returns nothing if no rule concerns the class.
     static Optional<byte[]> rewrite(Rules rules, byte[] bytes) {
         var rewriter = new ClassRewriter(rules, FORMAT.parse(bytes));
-        return rewriter.isConcerned() ? Optional.of(FORMAT.transformClass(rewriter.model, rewriter)) : Optional.empty();
+        return rewriter.isConcerned()
+                ? Optional.of(FORMAT.transformClass(rewriter.model, rewriter))
+                : Optional.empty();
     }
 
     private boolean isConcerned() {
@@ -74,9 +77,12 @@ final class ClassRewriter implements ClassTransform {
         for (var entry : model.constantPool()) {
             if (entry instanceof MemberRefEntry member) {
                 var owner = member.owner().asInternalName();
-                hasThresholds |= owner.equals(THRESHOLDS) && !name.equals(THRESHOLDS) && !isInterface();
+                hasThresholds |=
+                        owner.equals(THRESHOLDS) && !name.equals(THRESHOLDS) && !isInterface();
                 for (var replacement : rules.replacements(owner)) {
-                    isConcerned |= replacement.replacesCalls() && member.name().equalsString(replacement.name());
+                    isConcerned |=
+                            replacement.replacesCalls()
+                                    && member.name().equalsString(replacement.name());
                 }
                 for (var rule : rules.of(owner)) {
                     isConcerned |= member.name().equalsString(rule.member());
@@ -95,34 +101,45 @@ final class ClassRewriter implements ClassTransform {
     public void atStart(ClassBuilder builder) {
         var wanted = new HashSet<Object>();
         rules.of(name).forEach(rule -> wanted.add(rule.member()));
-        rules.replacements(name).stream().filter(each -> !each.replacesCalls()).forEach(wanted::add);
+        rules.replacements(name).stream()
+                .filter(each -> !each.replacesCalls())
+                .forEach(wanted::add);
         model.fields().forEach(field -> wanted.remove(field.fieldName().stringValue()));
         for (var method : model.methods()) {
             wanted.remove(method.methodName().stringValue());
             replacement(method).ifPresent(wanted::remove);
         }
         if (!wanted.isEmpty()) {
-            throw new LinkageError("the simulator's rules name what %s lacks: %s".formatted(name, wanted));
+            throw new LinkageError(
+                    "the simulator's rules name what %s lacks: %s".formatted(name, wanted));
         }
     }
 
     @Override
     public void accept(ClassBuilder builder, ClassElement element) {
         if (element instanceof MethodModel method && method.code().isPresent()) {
-            builder.transformMethod(method, (out, part) -> {
-                if (part instanceof CodeModel code) {
-                    out.withCode(body -> writeMethod(body, method, code));
-                } else {
-                    out.with(part);
-                }
-            });
+            builder.transformMethod(
+                    method,
+                    (out, part) -> {
+                        if (part instanceof CodeModel code) {
+                            out.withCode(body -> writeMethod(body, method, code));
+                        } else {
+                            out.with(part);
+                        }
+                    });
             if (isInitializer(method)) {
                 copyInitializer(builder, method.code().orElseThrow());
             }
-        } else if (element instanceof FieldModel field && isPerSeed(field.fieldName(), field.fieldTypeSymbol())) {
+        } else if (element instanceof FieldModel field
+                && isPerSeed(field.fieldName(), field.fieldTypeSymbol())) {
             int flags = field.flags().flagsMask();
-            builder.transformField(field, FieldTransform.endHandler(out ->
-                    out.withFlags((flags & ClassFile.ACC_STATIC) == 0 ? flags : flags & ~ClassFile.ACC_FINAL)));
+            builder.transformField(
+                    field,
+                    FieldTransform.endHandler(out ->
+                            out.withFlags(
+                                    (flags & ClassFile.ACC_STATIC) == 0
+                                            ? flags
+                                            : flags & ~ClassFile.ACC_FINAL)));
         } else {
             builder.with(element);
         }
@@ -137,13 +154,22 @@ final class ClassRewriter implements ClassTransform {
     }
 
     private boolean isPerProcess(FieldInstruction field) {
-        return rules.find(Kind.PER_PROCESS, field.owner().asInternalName(), field.name().stringValue()).isPresent();
+        return rules.find(
+                        Kind.PER_PROCESS,
+                        field.owner().asInternalName(),
+                        field.name().stringValue())
+                .isPresent();
     }
 
     private Optional<Replacement> replacement(MethodModel method) {
         boolean isStatic = (method.flags().flagsMask() & ClassFile.ACC_STATIC) != 0;
         return rules.replacements(name).stream()
-                .filter(each -> !each.replacesCalls() && each.matches(method.methodName().stringValue(), method.methodTypeSymbol(), isStatic))
+                .filter(each ->
+                        !each.replacesCalls()
+                                && each.matches(
+                                        method.methodName().stringValue(),
+                                        method.methodTypeSymbol(),
+                                        isStatic))
                 .findFirst();
     }
 
@@ -155,12 +181,20 @@ final class ClassRewriter implements ClassTransform {
         } else if (replacement.isPresent() && replacement.get().scope() == Scope.ALL_THREADS) {
             replacement.get().forward(out);
         } else {
-            replacement.ifPresent(found -> out.invokestatic(SCHEDULER, "isSimulating", MethodTypeDesc.of(CD_boolean)).ifThen(found::forward));
-            rules.find(Kind.RARE, name, member).ifPresent(rule ->
-                    out.ldc(rule.label()).invokestatic(STATICS, "reach", MethodTypeDesc.of(CD_void, CD_String)));
+            replacement.ifPresent(found ->
+                    out.invokestatic(SCHEDULER, "isSimulating", MethodTypeDesc.of(CD_boolean))
+                            .ifThen(found::forward));
+            rules.find(Kind.RARE, name, member)
+                    .ifPresent(rule ->
+                            out.ldc(rule.label())
+                                    .invokestatic(
+                                            STATICS,
+                                            "reach",
+                                            MethodTypeDesc.of(CD_void, CD_String)));
             boolean isInitializer = isInitializer(method);
             if (isInitializer && hasThresholds) {
-                out.ldc(model.thisClass()).invokestatic(STATICS, "register", MethodTypeDesc.of(CD_void, CD_Class));
+                out.ldc(model.thisClass())
+                        .invokestatic(STATICS, "register", MethodTypeDesc.of(CD_void, CD_Class));
             }
             code.forEach(element -> writeElement(out, element, isInitializer));
         }
@@ -179,8 +213,14 @@ final class ClassRewriter implements ClassTransform {
         int flags = ClassFile.ACC_STATIC | ClassFile.ACC_PRIVATE | ClassFile.ACC_SYNTHETIC;
         for (var copy : List.of(Statics.FOR_PROCESS, Statics.FOR_SEED)) {
             boolean isForSeed = copy.equals(Statics.FOR_SEED);
-            if (isForSeed ? hasThresholds : rules.of(name).stream().anyMatch(rule -> rule.kind() == Kind.PER_PROCESS)) {
-                builder.withMethodBody(copy, ConstantDescs.MTD_void, flags, out -> code.forEach(element -> writeCopy(out, element, isForSeed)));
+            if (isForSeed
+                    ? hasThresholds
+                    : rules.of(name).stream().anyMatch(rule -> rule.kind() == Kind.PER_PROCESS)) {
+                builder.withMethodBody(
+                        copy,
+                        ConstantDescs.MTD_void,
+                        flags,
+                        out -> code.forEach(element -> writeCopy(out, element, isForSeed)));
             }
         }
     }
@@ -191,9 +231,14 @@ final class ClassRewriter implements ClassTransform {
         } else if (isForSeed && isPerSeed(field.name(), field.typeSymbol())) {
             out.with(field);
         } else if (!isForSeed && isPerProcess(field)) {
-            out.ldc(key(field)).invokestatic(STATICS, "put", MethodTypeDesc.of(CD_void, CD_Object, CD_String));
+            out.ldc(key(field))
+                    .invokestatic(STATICS, "put", MethodTypeDesc.of(CD_void, CD_Object, CD_String));
         } else {
-            out.with(StackInstruction.of(TypeKind.from(field.typeSymbol()).slotSize() == 2 ? Opcode.POP2 : Opcode.POP));
+            out.with(
+                    StackInstruction.of(
+                            TypeKind.from(field.typeSymbol()).slotSize() == 2
+                                    ? Opcode.POP2
+                                    : Opcode.POP));
         }
     }
 
@@ -204,15 +249,40 @@ final class ClassRewriter implements ClassTransform {
     private void writeElement(CodeBuilder out, CodeElement element, boolean isInitializer) {
         switch (element) {
             // The time at which a class was loaded must lie before every simulation.
-            case InvokeInstruction call when isInitializer && call.owner().asInternalName().equals("java/lang/System") && call.name().equalsString("nanoTime") -> out.lconst_0();
+            case InvokeInstruction call
+                    when isInitializer
+                            && call.owner().asInternalName().equals("java/lang/System")
+                            && call.name().equalsString("nanoTime") ->
+                    out.lconst_0();
             case InvokeInstruction call ->
-                    callee(call.owner().asInternalName(), call.name().stringValue(), call.typeSymbol(), call.opcode() == Opcode.INVOKESTATIC)
-                            .ifPresentOrElse(found -> out.invokestatic(found.owner(), found.name(), found.type()), () -> out.with(call));
+                    callee(
+                                    call.owner().asInternalName(),
+                                    call.name().stringValue(),
+                                    call.typeSymbol(),
+                                    call.opcode() == Opcode.INVOKESTATIC)
+                            .ifPresentOrElse(
+                                    found ->
+                                            out.invokestatic(
+                                                    found.owner(), found.name(), found.type()),
+                                    () -> out.with(call));
             case InvokeDynamicInstruction call ->
-                    out.invokedynamic(call.invokedynamic().asSymbol().withArgs(call.bootstrapArgs().stream().map(this::redirect).toArray(ConstantDesc[]::new)));
-            case FieldInstruction field when !isInitializer && field.opcode() == Opcode.GETSTATIC && isPerProcess(field) ->
-                    out.ldc(field.owner()).ldc(key(field))
-                            .invokestatic(STATICS, "get", MethodTypeDesc.of(CD_Object, CD_Class, CD_String))
+                    out.invokedynamic(
+                            call.invokedynamic()
+                                    .asSymbol()
+                                    .withArgs(
+                                            call.bootstrapArgs().stream()
+                                                    .map(this::redirect)
+                                                    .toArray(ConstantDesc[]::new)));
+            case FieldInstruction field
+                    when !isInitializer
+                            && field.opcode() == Opcode.GETSTATIC
+                            && isPerProcess(field) ->
+                    out.ldc(field.owner())
+                            .ldc(key(field))
+                            .invokestatic(
+                                    STATICS,
+                                    "get",
+                                    MethodTypeDesc.of(CD_Object, CD_Class, CD_String))
                             .checkcast(field.typeSymbol());
             default -> out.with(element);
         }
@@ -220,20 +290,31 @@ final class ClassRewriter implements ClassTransform {
 
     /// Redirects a method reference, such as `System::nanoTime`.
     private ConstantDesc redirect(ConstantDesc argument) {
-        if (argument instanceof DirectMethodHandleDesc handle && handle.lookupDescriptor().startsWith("(")) {
+        if (argument instanceof DirectMethodHandleDesc handle
+                && handle.lookupDescriptor().startsWith("(")) {
             var owner = handle.owner().descriptorString();
-            var found = callee(owner.substring(1, owner.length() - 1), handle.methodName(),
-                    MethodTypeDesc.ofDescriptor(handle.lookupDescriptor()), handle.refKind() == MethodHandleInfo.REF_invokeStatic);
+            var found =
+                    callee(
+                            owner.substring(1, owner.length() - 1),
+                            handle.methodName(),
+                            MethodTypeDesc.ofDescriptor(handle.lookupDescriptor()),
+                            handle.refKind() == MethodHandleInfo.REF_invokeStatic);
             if (found.isPresent()) {
-                return MethodHandleDesc.ofMethod(DirectMethodHandleDesc.Kind.STATIC, found.get().owner(), found.get().name(), found.get().type());
+                return MethodHandleDesc.ofMethod(
+                        DirectMethodHandleDesc.Kind.STATIC,
+                        found.get().owner(),
+                        found.get().name(),
+                        found.get().type());
             }
         }
         return argument;
     }
 
-    private Optional<Replacement> callee(String owner, String method, MethodTypeDesc type, boolean isStatic) {
+    private Optional<Replacement> callee(
+            String owner, String method, MethodTypeDesc type, boolean isStatic) {
         for (var each : rules.replacements(owner)) {
-            boolean applies = each.scope() == Scope.ALL_CALLS || (isApplication && each.replacesCalls());
+            boolean applies =
+                    each.scope() == Scope.ALL_CALLS || (isApplication && each.replacesCalls());
             if (applies && each.matches(method, type, isStatic)) {
                 return Optional.of(each);
             }

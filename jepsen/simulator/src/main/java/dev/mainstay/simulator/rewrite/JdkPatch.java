@@ -17,8 +17,9 @@ import java.util.regex.Pattern;
 final class JdkPatch {
 
     /// The classes that read a clock, beside those that a rule names.
-    private static final Pattern READS_CLOCK = Pattern.compile(
-            "java/(util/(concurrent/.*|Timer.*|Date|GregorianCalendar|ImmutableCollections)|time/Clock.*)");
+    private static final Pattern READS_CLOCK =
+            Pattern.compile(
+                    "java/(util/(concurrent/.*|Timer.*|Date|GregorianCalendar|ImmutableCollections)|time/Clock.*)");
 
     private JdkPatch() {}
 
@@ -28,10 +29,14 @@ final class JdkPatch {
         var module = FileSystems.getFileSystem(URI.create("jrt:/")).getPath("/modules/java.base");
         var folder = Path.of(arguments[0]);
         try (var files = Files.walk(module.resolve("java"))) {
-            for (var file : files.map(each -> module.relativize(each).toString()).filter(each -> each.endsWith(".class")).toList()) {
+            for (var file :
+                    files.map(each -> module.relativize(each).toString())
+                            .filter(each -> each.endsWith(".class"))
+                            .toList()) {
                 var name = file.replace(".class", "");
                 if (named.contains(name) || READS_CLOCK.matcher(name).matches()) {
-                    var bytes = ClassRewriter.rewrite(rules, Files.readAllBytes(module.resolve(file)));
+                    var bytes =
+                            ClassRewriter.rewrite(rules, Files.readAllBytes(module.resolve(file)));
                     if (bytes.isPresent()) {
                         Files.createDirectories(folder.resolve(file).getParent());
                         Files.write(folder.resolve(file), bytes.get());
@@ -46,12 +51,18 @@ final class JdkPatch {
     /// All identity hashes are 1 in the simulator's JVM, and the JDK has large maps of classes.
     private static byte[] withHashOfName(byte[] bytes) {
         var hash = MethodTypeDesc.of(ConstantDescs.CD_int);
-        Consumer<CodeBuilder> body = code -> code.aload(0)
-                .invokevirtual(ConstantDescs.CD_Class, "getName", MethodTypeDesc.of(ConstantDescs.CD_String))
-                .invokevirtual(ConstantDescs.CD_String, "hashCode", hash)
-                .ireturn();
+        Consumer<CodeBuilder> body =
+                code ->
+                        code.aload(0)
+                                .invokevirtual(
+                                        ConstantDescs.CD_Class,
+                                        "getName",
+                                        MethodTypeDesc.of(ConstantDescs.CD_String))
+                                .invokevirtual(ConstantDescs.CD_String, "hashCode", hash)
+                                .ireturn();
         return ClassRewriter.FORMAT.transformClass(
                 ClassRewriter.FORMAT.parse(bytes),
-                ClassTransform.endHandler(type -> type.withMethodBody("hashCode", hash, ClassFile.ACC_PUBLIC, body)));
+                ClassTransform.endHandler(
+                        type -> type.withMethodBody("hashCode", hash, ClassFile.ACC_PUBLIC, body)));
     }
 }

@@ -22,7 +22,8 @@ final class Launcher extends URLClassLoader {
 
     static void main(String[] arguments) throws IOException, ReflectiveOperationException {
         // The command may compile a planted bug into this folder, before it loads the product.
-        var path = new ArrayList<>(List.of(Files.createDirectories(Path.of(MUTANT)).toUri().toURL()));
+        var path =
+                new ArrayList<>(List.of(Files.createDirectories(Path.of(MUTANT)).toUri().toURL()));
         for (var entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
             path.add(Path.of(entry).toUri().toURL());
         }

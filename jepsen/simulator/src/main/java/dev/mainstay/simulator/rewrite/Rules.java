@@ -14,7 +14,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// The contents of `rules.txt`, which describes each kind of rule. Classes have their internal names.
+/// The contents of `rules.txt`, which describes each kind of rule. Classes have their internal
+/// names.
 public final class Rules {
 
     private final Map<String, List<Replacement>> replacements = new HashMap<>();
@@ -32,7 +33,8 @@ public final class Rules {
     record Rule(Kind kind, String member, String label) {}
 
     public Rules() {
-        new String(read("rules.txt"), StandardCharsets.UTF_8).lines()
+        new String(read("rules.txt"), StandardCharsets.UTF_8)
+                .lines()
                 .filter(line -> !line.isBlank() && !line.startsWith("#"))
                 .forEach(this::add);
     }
@@ -52,15 +54,26 @@ public final class Rules {
         // A rule for a class that has moved must not go unnoticed.
         var bytes = read("/" + type + ".class");
         if (kind == Kind.REPLACEMENTS) {
-            Replacement.in(bytes).forEach(each -> replacements.computeIfAbsent(each.target(), _ -> new ArrayList<>()).add(each));
+            Replacement.in(bytes)
+                    .forEach(each ->
+                            replacements
+                                    .computeIfAbsent(each.target(), _ -> new ArrayList<>())
+                                    .add(each));
         } else {
-            rules.computeIfAbsent(type, _ -> new ArrayList<>()).add(new Rule(kind, words[2], words[3].replace("#", "").strip()));
+            rules.computeIfAbsent(type, _ -> new ArrayList<>())
+                    .add(new Rule(kind, words[2], words[3].replace("#", "").strip()));
         }
     }
 
     /// Returns the labels of the rare paths.
     public List<String> rarePaths() {
-        return rules.values().stream().flatMap(List::stream).filter(rule -> rule.kind == Kind.RARE).map(Rule::label).sorted().distinct().toList();
+        return rules.values().stream()
+                .flatMap(List::stream)
+                .filter(rule -> rule.kind == Kind.RARE)
+                .map(Rule::label)
+                .sorted()
+                .distinct()
+                .toList();
     }
 
     Set<String> classes() {
@@ -78,6 +91,8 @@ public final class Rules {
     }
 
     Optional<Rule> find(Kind kind, String type, String member) {
-        return of(type).stream().filter(rule -> rule.kind == kind && rule.member.equals(member)).findFirst();
+        return of(type).stream()
+                .filter(rule -> rule.kind == kind && rule.member.equals(member))
+                .findFirst();
     }
 }

@@ -1,5 +1,6 @@
 package dev.mainstay.simulator.run;
 
+import dev.mainstay.simulator.run.Simulation.Result;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -9,7 +10,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.StringJoiner;
-import dev.mainstay.simulator.run.Simulation.Result;
 
 /// Finds the fewest faults that still cause a failure, and prints the failure.
 final class FailureReport {
@@ -26,12 +26,15 @@ final class FailureReport {
     /// faults go first, because taking out an early one changes the timing of all that follows.
     static Result shrink(Result failed) throws IOException {
         var best = failed;
-        for (int size = Integer.highestOneBit(failed.plan().faultNumbers().size()); size > 0; size /= 2) {
+        for (int size = Integer.highestOneBit(failed.plan().faultNumbers().size());
+                size > 0;
+                size /= 2) {
             for (int end = best.plan().faultNumbers().size(); end > 0; end -= size) {
                 var kept = new ArrayList<>(best.plan().faultNumbers());
                 kept.subList(Math.max(0, end - size), end).clear();
                 var result = Simulation.run(best.plan().withOnly(kept));
-                if (result.trace().findings().stream().anyMatch(finding -> finding.kind().equals(kind(failed)))) {
+                if (result.trace().findings().stream()
+                        .anyMatch(finding -> finding.kind().equals(kind(failed)))) {
                     best = result;
                 }
             }
@@ -42,19 +45,31 @@ final class FailureReport {
     /// @param options what a replay needs beside the seed and the faults
     static void print(Result result, String options, PrintWriter out) throws IOException {
         out.println("  " + kind(result) + ":");
-        result.trace().findings().getFirst().text().lines().limit(LINES_SHOWN).forEach(line -> out.println("    " + line));
+        result.trace()
+                .findings()
+                .getFirst()
+                .text()
+                .lines()
+                .limit(LINES_SHOWN)
+                .forEach(line -> out.println("    " + line));
         out.println("  faults:");
         for (var fault : result.history().faults()) {
             var healed = fault.completion();
-            out.printf(Locale.ROOT, "    %.1f to %.1f s: %s of %s%n",
+            out.printf(
+                    Locale.ROOT,
+                    "    %.1f to %.1f s: %s of %s%n",
                     fault.invoke().nanos() / 1e9,
                     (healed == null ? result.nanos() : healed.nanos()) / 1e9,
                     fault.function(),
-                    healed != null && healed.value() instanceof Map<?, ?> map ? map.get("description") : fault.value());
+                    healed != null && healed.value() instanceof Map<?, ?> map
+                            ? map.get("description")
+                            : fault.value());
         }
         var numbers = new StringJoiner(",").setEmptyValue("0");
         result.plan().faultNumbers().forEach(number -> numbers.add(number.toString()));
-        out.println("  again: jepsen/simulate --seed %d --faults %s%s".formatted(result.plan().seed(), numbers, options));
+        out.println(
+                "  again: jepsen/simulate --seed %d --faults %s%s"
+                        .formatted(result.plan().seed(), numbers, options));
         out.println("  trace: " + writeTrace(result));
     }
 

@@ -1,7 +1,5 @@
 package dev.mainstay.simulator.run;
 
-import java.util.LinkedHashSet;
-
 import dev.mainstay.jepsen.workload.Workloads;
 import dev.mainstay.simulator.cluster.FaultKind;
 import dev.mainstay.simulator.cluster.PlannedFault;
@@ -9,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -20,7 +19,7 @@ import java.util.stream.IntStream;
 ///
 /// @param clockPercents the rate of each node's monotonic clock
 /// @param tinyPercent the chance of each threshold to be tiny
-/// @param ratePercent how much of their rate in `torture` the workloads have
+/// @param calmPercent see [PacedWorker]
 record Plan(
         long seed,
         List<Integer> clockPercents,
@@ -30,11 +29,11 @@ record Plan(
         Duration latency,
         Duration wakeDelay,
         List<String> workloads,
-        int ratePercent,
+        int calmPercent,
         List<PlannedFault> faults) {
 
     /// The planned time of the faults.
-    static final Duration LENGTH = Duration.ofSeconds(40);
+    static final Duration LENGTH = Duration.ofSeconds(20);
 
     /// How much faster one clock may run than another, as the manual states it.
     static final int DRIFT_PERCENT = 25;
@@ -44,14 +43,16 @@ record Plan(
         int slowest = pick(random, 100, 100 * 100 / (100 + DRIFT_PERCENT));
         return new Plan(
                 seed,
-                IntStream.range(0, pick(random, 3, 3, 3, 5)).mapToObj(_ -> pick(random, 100, slowest)).toList(),
+                IntStream.range(0, pick(random, 3, 3, 3, 5))
+                        .mapToObj(_ -> pick(random, 100, slowest))
+                        .toList(),
                 settings(random.split()),
                 pick(random, "off", "leader", "all"),
-                pick(random, 0, 0, 30, 70, 100),
+                pick(random, 0, 0, 0, 0, 20, 20, 50, 100),
                 Duration.ofNanos(pick(random, 50_000, 500_000, 3_000_000)),
                 Duration.ofNanos(pick(random, 20_000, 200_000, 1_000_000)),
                 workloads(random.split()),
-                pick(random, 20, 40, 100),
+                pick(random, 10, 20, 40),
                 faults(random.split()));
     }
 
@@ -61,15 +62,16 @@ record Plan(
     }
 
     private static Map<String, String> settings(RandomGenerator random) {
-        return new TreeMap<>(Map.of(
-                "startup.warm_up", "false",
-                "disk.reserve", "0",
-                "memory.block_cache", "8MiB",
-                "ha.election_timeout", pick(random, "300ms", "600ms", "1s"),
-                "log.segment_bytes", "64KiB",
-                "log.checkpoint_bytes", pick(random, "64KiB", "1MiB"),
-                "log.kept_bytes", "0",
-                "log.kept_entries", pick(random, "0", "50", "50000")));
+        return new TreeMap<>(
+                Map.of(
+                        "startup.warm_up", "false",
+                        "disk.reserve", "0",
+                        "memory.block_cache", "8MiB",
+                        "ha.election_timeout", pick(random, "300ms", "600ms", "1s"),
+                        "log.segment_bytes", "64KiB",
+                        "log.checkpoint_bytes", pick(random, "64KiB", "1MiB"),
+                        "log.kept_bytes", "0",
+                        "log.kept_entries", pick(random, "0", "50", "50000")));
     }
 
     private static List<String> workloads(RandomGenerator random) {
@@ -77,9 +79,17 @@ record Plan(
         names.removeAll(List.of(Workloads.ARCHIVE, "progress"));
         names.add("sql-large");
         // Each seed has one or two of the workloads for the protocols that keep state in memory.
-        var chosen = new LinkedHashSet<>(List.of("progress", names.get(random.nextInt(names.size()))));
+        var chosen =
+                new LinkedHashSet<>(List.of("progress", names.get(random.nextInt(names.size()))));
         for (int i = 0; i < 2; i++) {
-            chosen.add(pick(random, "sql-sequence", "sql-locks", "sql-advisory", "sql-hot-row", "logical"));
+            chosen.add(
+                    pick(
+                            random,
+                            "sql-sequence",
+                            "sql-locks",
+                            "sql-advisory",
+                            "sql-hot-row",
+                            "logical"));
         }
         return List.copyOf(chosen);
     }
@@ -94,10 +104,20 @@ record Plan(
         long begin = 0;
         for (long end = 0; end < LENGTH.toMillis(); ) {
             var kind = kinds.get(random.nextInt(kinds.size()));
-            boolean overlaps = !faults.isEmpty() && random.nextInt(3) == 0 && kind != FaultKind.REPLACE;
-            int delay = random.nextInt(overlaps ? faults.getLast().millis() : 2_500);
-            int millis = pick(random, 300, 1_000, 1_000, 2_000, 2_000, 3_000, 3_000, 8_000, 18_000);
-            faults.add(new PlannedFault(kind, overlaps, delay, random.nextInt(millis / 2, millis), random.nextLong()));
+            boolean overlaps =
+                    !faults.isEmpty() && random.nextInt(3) == 0 && kind != FaultKind.REPLACE;
+            int delay = random.nextInt(overlaps ? faults.getLast().millis() : 2_000);
+            int millis =
+                    pick(
+                            random, 300, 1_000, 1_000, 1_000, 2_000, 2_000, 2_000, 3_000, 3_000,
+                            6_000, 10_000, 20_000);
+            faults.add(
+                    new PlannedFault(
+                            kind,
+                            overlaps,
+                            delay,
+                            random.nextInt(millis / 2, millis),
+                            random.nextLong()));
             begin = (overlaps ? begin : end) + delay;
             end = Math.max(end, begin + faults.getLast().millis());
         }
@@ -107,12 +127,26 @@ record Plan(
     /// Returns the plan with only those faults whose numbers, from 1, are listed.
     Plan withOnly(Collection<Integer> kept) {
         var fewer = new ArrayList<PlannedFault>();
-        faults.forEach(fault -> fewer.add(kept.contains(fewer.size() + 1) ? fault : fault.disarmed()));
-        return new Plan(seed, clockPercents, settings, readLeases, tinyPercent, latency, wakeDelay, workloads, ratePercent, fewer);
+        faults.forEach(
+                fault -> fewer.add(kept.contains(fewer.size() + 1) ? fault : fault.disarmed()));
+        return new Plan(
+                seed,
+                clockPercents,
+                settings,
+                readLeases,
+                tinyPercent,
+                latency,
+                wakeDelay,
+                workloads,
+                calmPercent,
+                fewer);
     }
 
     /// Returns the numbers of the faults that do something.
     List<Integer> faultNumbers() {
-        return IntStream.rangeClosed(1, faults.size()).filter(number -> faults.get(number - 1).kind() != FaultKind.NONE).boxed().toList();
+        return IntStream.rangeClosed(1, faults.size())
+                .filter(number -> faults.get(number - 1).kind() != FaultKind.NONE)
+                .boxed()
+                .toList();
     }
 }

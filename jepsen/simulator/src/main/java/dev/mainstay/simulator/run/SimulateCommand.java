@@ -5,6 +5,7 @@ import dev.mainstay.jepsen.mutant.Mutants;
 import dev.mainstay.simulator.machine.Sockets;
 import dev.mainstay.simulator.machine.Statics;
 import dev.mainstay.simulator.rewrite.Rules;
+import dev.mainstay.simulator.run.Simulation.Result;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -16,7 +17,6 @@ import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import dev.mainstay.simulator.run.Simulation.Result;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -25,7 +25,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "jepsen/simulate",
         sortOptions = false,
-        description = "Runs whole clusters under faults, in simulated time. A seed always gives the same run.",
+        description =
+                "Runs whole clusters under faults, in simulated time. A seed always gives the same"
+                        + " run.",
         footer = "The exit code is 0 for VALID, 1 for INVALID, and 2 for a wrong command.")
 public final class SimulateCommand implements Callable<Integer> {
 
@@ -35,25 +37,41 @@ public final class SimulateCommand implements Callable<Integer> {
     private final PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
     private final Path mutantClasses;
 
-    @Option(names = "--seed", paramLabel = "N", description = "The first seed (default: a new one).")
+    @Option(
+            names = "--seed",
+            paramLabel = "N",
+            description = "The first seed (default: a new one).")
     private long seed = new Random().nextInt(1_000_000_000);
 
-    @Option(names = "--count", paramLabel = "K", description = "How many seeds to run (default: 1).")
+    @Option(
+            names = "--count",
+            paramLabel = "K",
+            description = "How many seeds to run (default: 1).")
     private int count = 1;
 
     @Option(names = "--keep-going", description = "Run all seeds, and shrink no failure.")
     private boolean keepsGoing;
 
-    @Option(names = "--faults", split = ",", paramLabel = "I", description = "Only these faults of the seed, as a failure names them.")
+    @Option(
+            names = "--faults",
+            split = ",",
+            paramLabel = "I",
+            description = "Only these faults of the seed, as a failure names them.")
     private @Nullable List<Integer> faults;
 
     @Option(names = "--trace", description = "Write the trace of a valid seed too.")
     private boolean writesTraces;
 
-    @Option(names = "--mutant", paramLabel = "NAME", description = "Plant this bug of jepsen/simulator/mutants or jepsen/src/mutants.")
+    @Option(
+            names = "--mutant",
+            paramLabel = "NAME",
+            description = "Plant this bug of jepsen/simulator/mutants or jepsen/src/mutants.")
     private @Nullable String mutant;
 
-    @Option(names = {"-h", "--help"}, usageHelp = true, description = "Show this help.")
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Show this help.")
     boolean showsHelp;
 
     private final List<Long> failed = new ArrayList<>();
@@ -109,16 +127,28 @@ public final class SimulateCommand implements Callable<Integer> {
         nanos += result.nanos();
         leaderChanges += changes;
         digest = digest * 31 + result.trace().digest();
-        out.printf("seed %d: %s %016x, %d nodes, %d faults, %d changes of leader, %d calls of %s%n",
-                plan.seed(), result.isValid() ? "valid" : "INVALID", result.trace().digest(), plan.clockPercents().size(),
-                result.history().faults().size(), changes, result.history().ops().size(), String.join(",", plan.workloads()));
+        out.printf(
+                "seed %d: %s %016x, %d nodes, %d faults, %d changes of leader, %d calls of %s%n",
+                plan.seed(),
+                result.isValid() ? "valid" : "INVALID",
+                result.trace().digest(),
+                plan.clockPercents().size(),
+                result.history().faults().size(),
+                changes,
+                result.history().ops().size(),
+                String.join(",", plan.workloads()));
         if (!result.isValid()) {
             failed.add(plan.seed());
             boolean shrinks = !keepsGoing && faults == null && mutant == null;
             if (shrinks) {
-                out.println("  looking for the fewest faults that cause: " + FailureReport.kind(result));
+                out.println(
+                        "  looking for the fewest faults that cause: "
+                                + FailureReport.kind(result));
             }
-            FailureReport.print(shrinks ? FailureReport.shrink(result) : result, mutant == null ? "" : " --mutant " + mutant, out);
+            FailureReport.print(
+                    shrinks ? FailureReport.shrink(result) : result,
+                    mutant == null ? "" : " --mutant " + mutant,
+                    out);
         } else if (writesTraces) {
             out.println("  trace: " + FailureReport.writeTrace(result));
         }
@@ -129,16 +159,22 @@ public final class SimulateCommand implements Callable<Integer> {
         if (!failed.isEmpty()) {
             problems.add("the seeds " + failed + " failed");
         }
-        out.println("rare paths, of which a run of %d seeds must reach all:".formatted(SEEDS_FOR_COVERAGE));
+        out.println(
+                "rare paths, of which a run of %d seeds must reach all:"
+                        .formatted(SEEDS_FOR_COVERAGE));
         for (var path : new Rules().rarePaths()) {
             out.printf("%8d  %s%n", Statics.reached(path), path);
             if (seeds >= SEEDS_FOR_COVERAGE && Statics.reached(path) == 0) {
                 problems.add("never reached: " + path);
             }
         }
-        out.printf("%s: %d seeds, %d simulated seconds, %d changes of leader, digest %016x%n",
+        out.printf(
+                "%s: %d seeds, %d simulated seconds, %d changes of leader, digest %016x%n",
                 problems.isEmpty() ? "VALID" : "INVALID (" + String.join("; ", problems) + ")",
-                seeds, TimeUnit.NANOSECONDS.toSeconds(nanos), leaderChanges, digest);
+                seeds,
+                TimeUnit.NANOSECONDS.toSeconds(nanos),
+                leaderChanges,
+                digest);
         return problems.isEmpty();
     }
 }

@@ -1,0 +1,25 @@
+package dev.mainstay.jepsen.checker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class GuardCheckerTest {
+
+    @Test
+    void aRepeatedNumber_andAChangedCount_areFoundInCommittedTransactions() {
+        var history =
+                new TimedHistory()
+                        .ok(0, "increment", 1, 2, 7)
+                        .failed(1, "increment", 1, 2, 7)
+                        .ok(0, "count", 3, 4, 2, 2);
+        assertThat(history.anomalies(new GuardChecker())).isEmpty();
+
+        assertThat(
+                        history.ok(1, "increment", 5, 6, 7)
+                                .ok(0, "count", 7, 8, 2, 3)
+                                .anomalies(new GuardChecker()))
+                .extracting(Anomaly::name)
+                .containsExactly("lost-update", "write-under-lock");
+    }
+}
