@@ -26,14 +26,28 @@ final class ProgressWorkload implements Workload {
     /// Longer than a client may wait, so that a new connection does not hide a stuck session.
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
+    private final int rivals;
+
+    /// @param rivals how many further clients on each voter update the shared row, unjudged
+    ProgressWorkload(int rivals) {
+        this.rivals = rivals;
+    }
+
+    @Override
+    public boolean runsByDefault() {
+        return rivals == 0;
+    }
+
     @Override
     public String name() {
-        return "progress";
+        return rivals == 0 ? "progress" : "progress-crowded";
     }
 
     @Override
     public String about() {
-        return "a healthy majority commits within 8 s, and names a lasting fault within 15 s";
+        return rivals > 0
+                ? "(on request) progress, with a queue at the shared row"
+                : "a healthy majority commits within 8 s, and names a lasting fault within 15 s";
     }
 
     @Override
@@ -41,8 +55,8 @@ final class ProgressWorkload implements Workload {
         return true;
     }
 
-    private static String table(WorkloadTarget site) {
-        return SqlText.name(site, "progress");
+    private String table(WorkloadTarget site) {
+        return SqlText.name(site, name().replace('-', '_'));
     }
 
     @Override
@@ -66,12 +80,14 @@ final class ProgressWorkload implements Workload {
             workers.add(writer(scope, node, ProgressChecker.OWN_ROW, "default", node));
             workers.add(writer(scope, node, ProgressChecker.SHARED_ROW, "n + 1", SHARED_ID));
             workers.add(healthReader(scope, node));
+            for (var rival = 0; rival < rivals; rival++) {
+                workers.add(writer(scope, node, "rival", "n + 1", SHARED_ID));
+            }
         }
         return workers;
     }
 
-    private static Worker writer(
-            WorkloadScope scope, int node, String function, String value, int id) {
+    private Worker writer(WorkloadScope scope, int node, String function, String value, int id) {
         var client = scope.client();
         var link =
                 SqlLink.routed(scope.site(), node, Connection.TRANSACTION_READ_COMMITTED)

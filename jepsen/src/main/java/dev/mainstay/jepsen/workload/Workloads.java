@@ -38,11 +38,12 @@ public final class Workloads {
                         SqlFreshWorkload::new,
                         SqlHotRowWorkload::new,
                         AdvisoryLockWorkload::new,
-                        ProgressWorkload::new,
+                        () -> new ProgressWorkload(0),
                         LogicalWorkload::new,
                         ArchiveWorkload::new,
                         SqlSequenceWorkload::new,
                         SqlLocksWorkload::new,
+                        () -> new ProgressWorkload(3),
                         () -> new SqlLargeWorkload(SqlLargeWorkload.Kind.LARGE),
                         () -> new SqlLargeWorkload(SqlLargeWorkload.Kind.LOAD))) {
             all.put(maker.get().name(), maker);

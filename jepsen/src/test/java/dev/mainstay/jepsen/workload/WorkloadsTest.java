@@ -59,6 +59,7 @@ class WorkloadsTest {
                         "archive",
                         "sql-sequence",
                         "sql-locks",
+                        "progress-crowded",
                         "sql-large",
                         "sql-load");
         for (var name : Workloads.names()) {

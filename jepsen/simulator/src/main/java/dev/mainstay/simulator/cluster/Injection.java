@@ -52,7 +52,7 @@ public final class Injection {
 
     /// Carries out the faults, and returns when all are healed.
     ///
-    /// @param announce runs shortly before each fault
+    /// @param announce runs shortly before each fault, and when it begins and ends
     public static void runAll(
             SimulatedCluster cluster,
             List<PlannedFault> faults,
@@ -67,7 +67,9 @@ public final class Injection {
             Thread.sleep(Math.max(0, fault.delayMillis() - NOTICE_MILLIS));
             announce.run();
             Thread.sleep(Math.min(fault.delayMillis(), NOTICE_MILLIS));
-            var task = new FutureTask<>(() -> new Injection(cluster, fault).record(recorder));
+            var task =
+                    new FutureTask<>(
+                            () -> new Injection(cluster, fault).record(recorder, announce));
             Thread.ofPlatform().name(fault.kind().toString()).start(task);
             started.add(task);
         }
@@ -81,14 +83,17 @@ public final class Injection {
         }
     }
 
-    private PlannedFault record(Recorder recorder) throws IOException, InterruptedException {
+    private PlannedFault record(Recorder recorder, Runnable announce)
+            throws IOException, InterruptedException {
         if (fault.kind() == FaultKind.NONE) {
             hold();
             return fault;
         }
         var whom = "%s, while %s leads".formatted(targets, cluster.leader());
         var began = recorder.fault(fault.kind().toString(), whom);
+        announce.run();
         inject();
+        announce.run();
         recorder.healed(
                 began,
                 Map.of(
@@ -103,7 +108,7 @@ public final class Injection {
         switch (fault.kind()) {
             case NONE -> hold();
             case KILL, KILL_ALL -> takeDown(node -> node.process().kill());
-            case POWER, POWER_ALL -> takeDown(node -> node.host.losePower());
+            case POWER, POWER_ALL -> takeDown(cluster::losePower);
             case STOP -> takeDown(node -> node.process().terminate());
             case PAUSE -> pause(fault.millis());
             case STARVE -> repeat(100, 101, () -> pause(random.nextInt(200, 900)));
@@ -175,10 +180,10 @@ public final class Injection {
         return packet.from().equals(target.host) || packet.to().equals(target.host);
     }
 
-    private static boolean isBetweenNodes(Packet packet) {
+    private boolean isBetweenNodes(Packet packet) {
         return !packet.from().equals(packet.to())
-                && packet.from().toString().startsWith("n")
-                && packet.to().toString().startsWith("n");
+                && cluster.has(packet.from())
+                && cluster.has(packet.to());
     }
 
     private void impair(Predicate<Packet> hits, Fate fate, long millis)

@@ -10,6 +10,7 @@ import dev.mainstay.jepsen.cluster.arena.Operator;
 import dev.mainstay.server.cli.remote.MemberAddresses;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.ConfigLoader;
+import dev.mainstay.simulator.machine.Host;
 import dev.mainstay.simulator.machine.Network;
 import dev.mainstay.simulator.machine.Scheduler;
 import dev.mainstay.support.Deadline;
@@ -31,19 +32,16 @@ public record SimulatedCluster(Network network, List<SimulatedNode> nodes) {
 
     /// Creates hosts and folders, and starts nothing.
     ///
-    /// @param first the number of the first host
     /// @param clockPercents the rate of each node's monotonic clock
     public static SimulatedCluster of(
             Scheduler scheduler,
             Path folder,
-            int first,
             List<Integer> clockPercents,
             Map<String, String> settings)
             throws IOException {
         var nodes = new ArrayList<SimulatedNode>();
         for (int percent : clockPercents) {
-            nodes.add(
-                    new SimulatedNode(scheduler, first + nodes.size(), percent, folder, settings));
+            nodes.add(new SimulatedNode(scheduler, nodes.size(), percent, folder, settings));
         }
         return new SimulatedCluster(scheduler.network(), List.copyOf(nodes));
     }
@@ -60,6 +58,14 @@ public record SimulatedCluster(Network network, List<SimulatedNode> nodes) {
             nodes.get(i).start();
         }
         awaitServing();
+    }
+
+    SimulatedCluster part(int from, int to) {
+        return new SimulatedCluster(network, nodes.subList(from, to));
+    }
+
+    boolean has(Host host) {
+        return nodes.stream().anyMatch(node -> node.host.equals(host));
     }
 
     public List<String> endpoints() {
@@ -103,10 +109,16 @@ public record SimulatedCluster(Network network, List<SimulatedNode> nodes) {
         }
     }
 
+    /// Clients notice at once, because a node is not to blame for the timeouts of their sockets.
+    void losePower(SimulatedNode node) {
+        node.host.losePower();
+        network.reset(packet -> !has(packet.from()) && packet.to().equals(node.host));
+    }
+
     /// Loses a node with its disk, removes its member, and lets an empty node join at its address.
     void replace(SimulatedNode node) throws IOException, InterruptedException {
         node.beginOutage();
-        node.host.losePower();
+        losePower(node);
         Directories.delete(node.data());
         await(
                 node + " is removed",

@@ -71,12 +71,12 @@ public final class SimulatedNode {
 
     /// @param options those of a first start
     void start(String... options) {
-        var arguments = new ArrayList<>(List.of("server", "--config", configuration().toString()));
-        arguments.addAll(List.of(options));
-        process = launch(arguments);
+        process = launch("server", options);
     }
 
-    private SimulatedProcess launch(List<String> arguments) {
+    private SimulatedProcess launch(String command, String... words) {
+        var arguments = new ArrayList<>(List.of(command, "--config", configuration().toString()));
+        arguments.addAll(1, List.of(words));
         var trace = Trace.current();
         return host.start(
                 () -> {
@@ -87,8 +87,8 @@ public final class SimulatedNode {
     }
 
     /// Runs a command of `mainstay` on this host, and returns its exit code.
-    int run(String... arguments) throws InterruptedException {
-        return awaitExit(launch(List.of(arguments)));
+    int run(String command, String... words) throws InterruptedException {
+        return awaitExit(launch(command, words));
     }
 
     int awaitExit(SimulatedProcess running) throws InterruptedException {

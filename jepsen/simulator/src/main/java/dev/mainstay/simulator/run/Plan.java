@@ -3,6 +3,7 @@ package dev.mainstay.simulator.run;
 import dev.mainstay.jepsen.workload.Workloads;
 import dev.mainstay.simulator.cluster.FaultKind;
 import dev.mainstay.simulator.cluster.PlannedFault;
+import dev.mainstay.simulator.cluster.TwoSites;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -12,8 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// All that a seed chooses before its simulation begins.
 ///
@@ -41,9 +44,10 @@ record Plan(
     static Plan of(long seed) {
         var random = new SplittableRandom(seed);
         int slowest = pick(random, 100, 100 * 100 / (100 + DRIFT_PERCENT));
+        boolean hasSites = seed % 10 == 0;
         return new Plan(
                 seed,
-                IntStream.range(0, pick(random, 3, 3, 3, 5))
+                IntStream.range(0, hasSites ? 7 : pick(random, 3, 3, 3, 5))
                         .mapToObj(_ -> pick(random, 100, slowest))
                         .toList(),
                 settings(random.split()),
@@ -51,9 +55,9 @@ record Plan(
                 pick(random, 0, 0, 0, 0, 20, 20, 50, 100),
                 Duration.ofNanos(pick(random, 50_000, 500_000, 3_000_000)),
                 Duration.ofNanos(pick(random, 20_000, 200_000, 1_000_000)),
-                workloads(random.split()),
+                hasSites ? List.of(TwoSites.NAME) : workloads(random.split()),
                 pick(random, 10, 20, 40),
-                faults(random.split()));
+                hasSites ? siteFaults(random.split()) : faults(random.split()));
     }
 
     @SafeVarargs
@@ -80,7 +84,10 @@ record Plan(
         names.add("sql-large");
         // Each seed has one or two of the workloads for the protocols that keep state in memory.
         var chosen =
-                new LinkedHashSet<>(List.of("progress", names.get(random.nextInt(names.size()))));
+                new LinkedHashSet<>(
+                        List.of(
+                                pick(random, "progress", "progress-crowded"),
+                                names.get(random.nextInt(names.size()))));
         for (int i = 0; i < 2; i++) {
             chosen.add(
                     pick(
@@ -111,6 +118,8 @@ record Plan(
                     pick(
                             random, 300, 1_000, 1_000, 1_000, 2_000, 2_000, 2_000, 3_000, 3_000,
                             6_000, 10_000, 20_000);
+            // Slowness does its harm only when it lasts.
+            millis = kind.toString().startsWith("slow/") ? pick(random, millis, 24_000) : millis;
             faults.add(
                     new PlannedFault(
                             kind,
@@ -122,6 +131,28 @@ record Plan(
             end = Math.max(end, begin + faults.getLast().millis());
         }
         return faults;
+    }
+
+    private static List<PlannedFault> siteFaults(RandomGenerator random) {
+        Supplier<FaultKind> kinds =
+                () ->
+                        pick(
+                                random,
+                                FaultKind.KILL,
+                                FaultKind.POWER,
+                                FaultKind.PAUSE,
+                                FaultKind.ISOLATE,
+                                FaultKind.DELAY);
+        return Stream.generate(kinds)
+                .limit(4)
+                .map(kind ->
+                        new PlannedFault(
+                                kind,
+                                false,
+                                random.nextInt(2_000),
+                                random.nextInt(100, 3_000),
+                                random.nextLong()))
+                .toList();
     }
 
     /// Returns the plan with only those faults whose numbers, from 1, are listed.
