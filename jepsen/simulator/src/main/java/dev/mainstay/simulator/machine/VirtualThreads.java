@@ -28,6 +28,7 @@ public final class VirtualThreads {
     private static final int BLOCKED;
     private static final int WAIT;
     private static final int TIMED_WAIT;
+    private static final int TERMINATED;
 
     static {
         try {
@@ -45,6 +46,7 @@ public final class VirtualThreads {
             BLOCKED = open(type.getDeclaredField("BLOCKED")).getInt(null);
             WAIT = open(type.getDeclaredField("WAIT")).getInt(null);
             TIMED_WAIT = open(type.getDeclaredField("TIMED_WAIT")).getInt(null);
+            TERMINATED = open(type.getDeclaredField("TERMINATED")).getInt(null);
             REFERENCES =
                     List.of(
                             open(type.getDeclaredField("cont")),
@@ -109,6 +111,7 @@ public final class VirtualThreads {
     /// Drops the stack of a thread that will never run again. The JVM keeps a monitor's waiters for
     /// ever, and with their stacks it would keep a whole node.
     static void abandon(Thread thread) {
+        STATE.set(thread, TERMINATED);
         try {
             for (var field : REFERENCES) {
                 field.set(thread, null);
