@@ -115,6 +115,7 @@ public final class SimulatedProcess {
                 .forEach(SimulatedThread::abandon);
         threads.clear();
         statics.clear();
+        uncaughtHandler = (_, _) -> {};
         shutdownHooks.clear();
     }
 

@@ -1,5 +1,7 @@
 package dev.mainstay.simulator.run;
 
+import java.util.HashSet;
+
 import dev.mainstay.simulator.run.Simulation.Result;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -44,14 +46,13 @@ final class FailureReport {
 
     /// @param options what a replay needs beside the seed and the faults
     static void print(Result result, String options, PrintWriter out) throws IOException {
-        out.println("  " + kind(result) + ":");
-        result.trace()
-                .findings()
-                .getFirst()
-                .text()
-                .lines()
-                .limit(LINES_SHOWN)
-                .forEach(line -> out.println("    " + line));
+        var shown = new HashSet<String>();
+        for (var finding : result.trace().findings()) {
+            if (shown.add(finding.kind())) {
+                out.println("  " + finding.kind() + ":");
+                finding.text().lines().limit(LINES_SHOWN).forEach(line -> out.println("    " + line));
+            }
+        }
         out.println("  faults:");
         for (var fault : result.history().faults()) {
             var healed = fault.completion();
