@@ -8,7 +8,7 @@ tags=(routed sites recovery replication clients faults kernel manual pagila quer
 # Each of the further parts runs the function long_NAME; NAME-X passes it the argument X.
 parts=("${tags[@]}" {queries,schedules}-18 other package deployment rolling rehearsal
   torture{,-five,-shapes,-crashes} mutants kills{,-sql,-routed} soak large-{copies,update,kill,delete}
-  applications-{1,2}{,-18})
+  simulation simulated-mutants applications-{1,2}{,-18})
 # These names repeat a part, and run only when they are asked for.
 aliases=({queries,schedules,kills}-{1,2} torture-{1,2,3})
 
@@ -84,6 +84,19 @@ long_mutants() {
   # Builds the suite, which must not take from the first bug's five minutes.
   bin/mainstay torture --list >/dev/null || return 1
   for bug in $(mutants); do check convicts "$bug"; done
+}
+
+long_simulation() { check jepsen/simulate --count 300 --keep-going; }
+
+# The first 100 seeds are valid without the bug, as the gate shows.
+simulator_convicts() {
+  jepsen/simulate --seed 1 --count 100 --mutant "$1" | tee "$scratch/simulate.log"
+  grep -q '^seed [0-9]*: INVALID' "$scratch/simulate.log"
+}
+
+long_simulated() {
+  local file
+  for file in jepsen/simulator/mutants/*.mutant; do check simulator_convicts "$(basename "$file" .mutant)"; done
 }
 
 long_kills() {

@@ -1,6 +1,6 @@
 # The gate of a release: at most two hours on two cores, with fixed seeds and counts. Each part runs
 # the function release_NAME; NAME-X passes it the argument X.
-parts=(short torture-{leases,five,tiny,crashes} kills cases rolling rehearsal)
+parts=(short simulation torture-{leases,five,tiny,crashes} kills cases rolling rehearsal)
 
 # Prints the outside programs that a part needs. The gate skips nothing.
 release_tools() {
@@ -43,6 +43,8 @@ release_short() {
   check convicts stale-follower-read
   return $rc
 }
+
+release_simulation() { check simulates_alike 1 61 100; }
 
 release_torture() {
   case $1 in

@@ -1,5 +1,5 @@
 # The short form. Each part runs the function short_NAME.
-parts=(build modules blackbox checks torture)
+parts=(build modules blackbox checks simulation torture)
 
 # Prints the outside programs without which a part skips some of its tests.
 short_tools() {
@@ -82,6 +82,8 @@ short_blackbox() {
     check server/src/package/smoke "$(package_file)" "$(free_ports)"
   return $rc
 }
+
+short_simulation() { check simulates_alike 6 9 11; }
 
 # The torture suite with a seed of this commit, and one planted bug per commit.
 short_torture() {

@@ -65,6 +65,16 @@ convicts() {
   [ "$rc" -eq 1 ] && grep -q '^convicted of' <<<"$said"
 }
 
+# Simulates the seeds from $1 to $3. A second JVM, with another compiler, runs those from $2 on at the
+# same time, and must get the same traces.
+simulates_alike() {
+  MAINSTAY_JAVA_OPTS=-XX:TieredStopAtLevel=2 jepsen/simulate --seed "$2" --count $(($3 - $2 + 1)) --keep-going >"$scratch/again.log" &
+  local again=$! rc=0
+  jepsen/simulate --seed "$1" --count $(($3 - $1 + 1)) --keep-going | tee "$scratch/simulate.log" || rc=1
+  wait $again || rc=1
+  diff <(grep '^seed' "$scratch/simulate.log" | tail -n $(($3 - $2 + 1))) <(grep '^seed' "$scratch/again.log") && return $rc
+}
+
 # Runs a command that is a test by itself, and counts it.
 check() {
   echo "-- $*"
