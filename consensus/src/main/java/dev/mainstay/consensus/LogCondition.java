@@ -4,8 +4,9 @@ package dev.mainstay.consensus;
 ///
 /// @param syncMillis how long a sync of its log takes. A sync that hangs counts with its age
 /// @param applyMillis how long it needs to apply the committed entries that it has
-public record LogCondition(long syncMillis, long applyMillis) {
+/// @param entryMillis how long it has needed at least for each of its latest entries
+public record LogCondition(long syncMillis, long applyMillis, long entryMillis) {
 
     /// The condition of a member that measures no delay.
-    public static final LogCondition PROMPT = new LogCondition(0, 0);
+    public static final LogCondition PROMPT = new LogCondition(0, 0, 0);
 }

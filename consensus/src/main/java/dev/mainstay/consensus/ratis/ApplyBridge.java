@@ -1,6 +1,7 @@
 package dev.mainstay.consensus.ratis;
 
 import dev.mainstay.consensus.EntryCodec;
+import dev.mainstay.consensus.LogCondition;
 import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.consensus.LogPosition;
 import dev.mainstay.consensus.Member;
@@ -250,6 +251,10 @@ final class ApplyBridge extends BaseStateMachine {
                 ? 0
                 : timer.millisFor(
                         log.getLastCommittedIndex() - getLastAppliedTermIndex().getIndex());
+    }
+
+    LogCondition condition(long syncMillis) {
+        return new LogCondition(syncMillis, applyMillis(), timer.leastMillis());
     }
 
     ApplyReport report() {

@@ -12,6 +12,7 @@ final class ApplyTimer {
 
     private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final int PERIOD_ENTRIES_MAX = 1_000;
+    private static final long STALE_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long IDLE = Long.MIN_VALUE;
 
     private final LongSupplier nanoTime;
@@ -21,6 +22,15 @@ final class ApplyTimer {
 
     /// Written by the apply thread.
     private volatile long entryNanos;
+
+    /// The least of [#latest], and when the last of those entries ended. Written by the apply
+    /// thread.
+    private volatile long leastNanos;
+
+    private volatile long ended;
+
+    /// The times of the latest entries, the newest first.
+    private final long[] latest = new long[4];
 
     private long nanos;
     private int entries;
@@ -41,6 +51,8 @@ final class ApplyTimer {
     ///   reading it from the log
     void end(boolean isNextWaiting) {
         long now = nanoTime.getAsLong();
+        noteLatest(now - begun);
+        ended = now;
         nanos += now - begun;
         entries++;
         begun = isNextWaiting ? now : IDLE;
@@ -51,6 +63,23 @@ final class ApplyTimer {
             nanos = 0;
             entries = 0;
         }
+    }
+
+    private void noteLatest(long took) {
+        long least = took;
+        for (int i = latest.length - 1; i > 0; i--) {
+            latest[i] = latest[i - 1];
+            least = Math.min(least, latest[i]);
+        }
+        latest[0] = took;
+        leastNanos = least;
+    }
+
+    /// Returns how long even the fastest of the latest entries took; 0 if apply has been idle for
+    /// seconds. Unlike the mean, this ignores a few large entries.
+    long leastMillis() {
+        boolean isStale = begun == IDLE && nanoTime.getAsLong() - ended > STALE_NANOS;
+        return isStale ? 0 : TimeUnit.NANOSECONDS.toMillis(leastNanos);
     }
 
     /// Stops timing the waiting entry, because a checkpoint has replaced it.

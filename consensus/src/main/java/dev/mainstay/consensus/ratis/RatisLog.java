@@ -297,9 +297,9 @@ public final class RatisLog implements ReplicatedLog {
     @Override
     public LogCondition condition() {
         var server = lifecycle.current();
-        return new LogCondition(
-                health.syncMillis(),
-                server == null ? 0 : ApplyBridge.of(server.division()).applyMillis());
+        return server == null
+                ? new LogCondition(health.syncMillis(), 0, 0)
+                : ApplyBridge.of(server.division()).condition(health.syncMillis());
     }
 
     @Override

@@ -18,6 +18,16 @@ class ApplyTimerTest {
     }
 
     @Test
+    void theLeastTime_needsSeveralSlowEntries_andExpires() {
+        apply(3, 300);
+        assertThat(timer.leastMillis()).isZero();
+        apply(1, 200);
+        assertThat(timer.leastMillis()).isEqualTo(200);
+        millis += 3_000;
+        assertThat(timer.leastMillis()).isZero();
+    }
+
+    @Test
     void theEstimate_followsADiskThatTurnsSlow_andFastAgain() {
         apply(10_000, 1);
         apply(10, 20);

@@ -160,6 +160,7 @@ public final class ConditionMonitor implements MemberConditions, AutoCloseable {
                 .forEach(watch -> report.addAllFailed(watch.failedConnections(report.getBusy())));
         return report.setSyncMillis(condition.syncMillis())
                 .setLagMillis(Math.max(report.getLagMillis(), condition.applyMillis()))
+                .setEntryMillis(condition.entryMillis())
                 .setPausedPercent(pauses.percent())
                 .build();
     }

@@ -7,7 +7,9 @@ import java.util.Locale;
 enum Delay {
     SYNC(100, 500),
     LAG(2_000, 2_000),
-    PAUSE(30, 50);
+    PAUSE(30, 50),
+    /// A leader that applies slowly never lags, because its writers wait for it.
+    APPLY(100, 100);
 
     /// From this value on, health names the member.
     final long noticeable;
@@ -24,6 +26,7 @@ enum Delay {
         return switch (this) {
             case SYNC -> report.getSyncMillis();
             case LAG -> report.getLagMillis();
+            case APPLY -> report.getEntryMillis();
             case PAUSE -> report.getPausedPercent();
         };
     }
@@ -34,6 +37,7 @@ enum Delay {
                 + switch (this) {
                     case SYNC -> " needs " + seconds + " to sync its disk";
                     case LAG -> " is " + seconds + " behind in applying the log";
+                    case APPLY -> " needs " + seconds + " to apply an entry of the log";
                     case PAUSE ->
                             " is paused or gets no processor " + of(report) + " % of the time";
                 };

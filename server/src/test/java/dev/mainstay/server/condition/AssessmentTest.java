@@ -26,6 +26,17 @@ class AssessmentTest {
     }
 
     @Test
+    void aVoterThatAppliesSlowly_isNamedWithoutLag_unlessAllDo() {
+        reports.of(N0).setEntryMillis(300);
+        assertThat(after(5).problems())
+                .containsExactly("n0 needs 0.3 s to apply an entry of the log");
+        assertThat(reports.survey().seriousDelay(N0)).contains(Delay.APPLY);
+
+        ALL.forEach(id -> reports.of(id).setEntryMillis(300));
+        assertThat(after(5)).isEqualTo(Assessment.NONE);
+    }
+
+    @Test
     void aSlowVoter_isNamedAndNotCounted_whileItsFaultLasts() {
         reports.of(N1).setSyncMillis(1_500);
         assertThat(after(2).problems()).isEmpty();

@@ -1,13 +1,12 @@
 package dev.mainstay.simulator.run;
 
-import java.util.HashSet;
-
 import dev.mainstay.simulator.run.Simulation.Result;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -50,7 +49,10 @@ final class FailureReport {
         for (var finding : result.trace().findings()) {
             if (shown.add(finding.kind())) {
                 out.println("  " + finding.kind() + ":");
-                finding.text().lines().limit(LINES_SHOWN).forEach(line -> out.println("    " + line));
+                finding.text()
+                        .lines()
+                        .limit(LINES_SHOWN)
+                        .forEach(line -> out.println("    " + line));
             }
         }
         out.println("  faults:");
