@@ -1,5 +1,6 @@
 package dev.mainstay.jepsen.checker;
 
+import dev.mainstay.jepsen.history.Event;
 import dev.mainstay.jepsen.history.Op;
 import dev.mainstay.jepsen.history.RunHistory;
 import java.util.HashMap;
@@ -10,6 +11,8 @@ import java.util.HashMap;
 ///   calls have the same, that is a `lost-update`.
 /// - `count` locks a table, and counts its rows twice, beside calls of `insert`. If its two numbers
 ///   differ, that is a `write-under-lock`.
+/// - `mark` writes its `[number]` into a row. `peek` overwrites that row, and rolls back. If its
+///   value is the number of a `mark` that has failed, that is a `dirty-read`.
 public final class GuardChecker implements Checker {
 
     @Override
@@ -20,6 +23,10 @@ public final class GuardChecker implements Checker {
     @Override
     public CheckerVerdict check(RunHistory history) {
         var findings = new Findings(name());
+        var failed = new HashMap<Long, Op>();
+        history.ops().stream()
+                .filter(op -> op.function().equals("mark") && op.type() == Event.Type.FAIL)
+                .forEach(op -> failed.put(EventValues.number(op.value(), 0), op));
         var written = new HashMap<Long, Op>();
         for (var op : history.ops().stream().filter(Op::isOk).toList()) {
             findings.count(op.function(), 1);
@@ -30,6 +37,15 @@ public final class GuardChecker implements Checker {
                             "lost-update",
                             "two holders of a row lock wrote " + op.value(),
                             other,
+                            op);
+                }
+            } else if (op.function().equals("peek")) {
+                var writer = failed.get(EventValues.number(op.value(), 0));
+                if (writer != null) {
+                    findings.add(
+                            "dirty-read",
+                            "a session saw the failed mark " + op.value(),
+                            writer,
                             op);
                 }
             } else if (op.function().equals("count")

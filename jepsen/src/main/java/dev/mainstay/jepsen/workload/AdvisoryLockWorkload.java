@@ -79,9 +79,10 @@ final class AdvisoryLockWorkload implements Workload {
             site = scope.site();
             client = scope.client();
             random = scope.random(2 * node + (holdsLong ? 1 : 0));
-            link =
-                    SqlLink.toNode(site, node, "ha.route=leader", "lock_timeout=5s")
-                            .waiting(TIMEOUT);
+            // A holder that reads locally needs no leader to go on, so only its lease stops it.
+            var mode =
+                    holdsLong && random.nextInt(4) > 0 ? "ha.read_mode=local" : "ha.route=leader";
+            link = SqlLink.toNode(site, node, mode, "lock_timeout=5s").waiting(TIMEOUT);
         }
 
         @Override

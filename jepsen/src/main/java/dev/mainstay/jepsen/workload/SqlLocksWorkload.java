@@ -3,14 +3,16 @@ package dev.mainstay.jepsen.workload;
 import dev.mainstay.jepsen.checker.Availability;
 import dev.mainstay.jepsen.checker.Checker;
 import dev.mainstay.jepsen.checker.GuardChecker;
+import dev.mainstay.jepsen.history.CallMetadata;
 import dev.mainstay.jepsen.workload.RecordingClient.Invocation;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
-import java.util.stream.IntStream;
 
 /// Transactions at READ COMMITTED that only a lock keeps correct, since their commits validate
 /// nothing that would show a broken one. They sometimes pause for seconds, so that faults meet open
@@ -42,15 +44,81 @@ final class SqlLocksWorkload implements Workload {
         SqlText.define(
                 site,
                 counter,
-                "create table if not exists %s (id int primary key, n bigint)".formatted(counter),
-                "insert into %s values (0, 0), (1, 0) on conflict do nothing".formatted(counter),
+                "create table if not exists %s (id int primary key, n bigint, before bigint)"
+                        .formatted(counter),
+                "insert into %s values (0, 0), (1, 0), (2, 0) on conflict do nothing"
+                        .formatted(counter),
                 "create table if not exists %s (n int)".formatted(SqlText.name(site, "locked")));
     }
 
     @Override
     public List<Worker> workers(WorkloadTarget site) {
         var scope = new WorkloadScope(site, name());
-        return IntStream.range(0, 2 * site.nodes()).mapToObj(who -> worker(scope, who)).toList();
+        var marks = new AtomicLong();
+        var workers = new ArrayList<>(List.of(peeker(scope)));
+        for (var node = 0; node < site.nodes(); node++) {
+            workers.addAll(
+                    List.of(
+                            worker(scope, 2 * node),
+                            worker(scope, 2 * node + 1),
+                            marker(scope, node, marks)));
+        }
+        return workers;
+    }
+
+    private static int mark(Connection c, WorkloadTarget site, long number) throws SQLException {
+        return SqlText.change(
+                c,
+                "update %s set before = n, n = ? where id = 2"
+                        .formatted(SqlText.name(site, "guarded")),
+                number);
+    }
+
+    private static Worker marker(WorkloadScope scope, int node, AtomicLong marks) {
+        var client = scope.client();
+        var link =
+                SqlLink.routed(scope.site(), node, Connection.TRANSACTION_READ_COMMITTED)
+                        .waiting(TIMEOUT);
+        SteppingWorker.Step step =
+                () -> {
+                    long number = marks.incrementAndGet();
+                    var call = new Invocation("mark", List.of(number), WorkloadScope.at(node, ""));
+                    var _ =
+                            client.write(
+                                    call,
+                                    () -> link.run(c -> mark(c, scope.site(), number)),
+                                    _ -> ReplyEvents.ok(call.value(), 0));
+                };
+        return new SteppingWorker(2 * STEPS_PER_SECOND, step, link::close);
+    }
+
+    /// On the leader, this session gets the marked row before the last mark's commit is decided.
+    private static Worker peeker(WorkloadScope scope) {
+        var site = scope.site();
+        var client = scope.client();
+        var link = SqlLink.toLeader(site, Connection.TRANSACTION_READ_COMMITTED).waiting(TIMEOUT);
+        SqlLink.Work<Long> peek =
+                c -> {
+                    SqlText.execute(c, "set local ha.read_mode = local");
+                    var _ = mark(c, site, 0);
+                    long seen =
+                            number(
+                                    c,
+                                    "select before from %s where id = 2"
+                                            .formatted(SqlText.name(site, "guarded")));
+                    c.rollback();
+                    return seen;
+                };
+        SteppingWorker.Step step =
+                () -> {
+                    var _ =
+                            client.read(
+                                    new Invocation(
+                                            "peek", null, CallMetadata.NOTHING.withMode("local")),
+                                    () -> link.run(peek),
+                                    seen -> ReplyEvents.ok(List.of(seen), 0));
+                };
+        return new SteppingWorker(4 * STEPS_PER_SECOND, step, link::close);
     }
 
     private static Worker worker(WorkloadScope scope, int who) {

@@ -7,6 +7,20 @@ import org.junit.jupiter.api.Test;
 class GuardCheckerTest {
 
     @Test
+    void aReadOfAFailedMark_isFound() {
+        var history =
+                new TimedHistory()
+                        .ok(0, "mark", 1, 2, 1)
+                        .ok(1, "peek", 3, 4, 1)
+                        .failed(0, "mark", 5, 8, 2)
+                        .ok(1, "peek", 6, 7, 2);
+
+        assertThat(history.anomalies(new GuardChecker()))
+                .extracting(Anomaly::name)
+                .containsExactly("dirty-read");
+    }
+
+    @Test
     void aRepeatedNumber_andAChangedCount_areFoundInCommittedTransactions() {
         var history =
                 new TimedHistory()

@@ -42,6 +42,10 @@ public enum FaultKind {
         return weight;
     }
 
+    public boolean isSlowness() {
+        return label.startsWith("slow/") || label.startsWith("link/");
+    }
+
     boolean hitsAll() {
         return label.endsWith("all") || this == CUT_LINKS;
     }

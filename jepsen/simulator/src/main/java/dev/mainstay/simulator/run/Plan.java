@@ -44,6 +44,7 @@ record Plan(
     static Plan of(long seed) {
         var random = new SplittableRandom(seed);
         int slowest = pick(random, 100, 100 * 100 / (100 + DRIFT_PERCENT));
+        int tinyPercent = pick(random, 0, 0, 0, 0, 0, 20, 50, 100);
         boolean hasSites = seed % 10 == 0;
         return new Plan(
                 seed,
@@ -52,12 +53,12 @@ record Plan(
                         .toList(),
                 settings(random.split()),
                 pick(random, "off", "leader", "all"),
-                pick(random, 0, 0, 0, 0, 20, 20, 50, 100),
+                tinyPercent,
                 Duration.ofNanos(pick(random, 50_000, 500_000, 3_000_000)),
                 Duration.ofNanos(pick(random, 20_000, 200_000, 1_000_000)),
                 hasSites ? List.of(TwoSites.NAME) : workloads(random.split()),
                 pick(random, 10, 20, 40),
-                hasSites ? siteFaults(random.split()) : faults(random.split()));
+                hasSites ? siteFaults(random.split()) : faults(random.split(), tinyPercent > 0));
     }
 
     @SafeVarargs
@@ -102,7 +103,7 @@ record Plan(
     }
 
     /// Each seed leaves out about half of the kinds, so that the others meet each other more often.
-    private static List<PlannedFault> faults(RandomGenerator random) {
+    private static List<PlannedFault> faults(RandomGenerator random, boolean isTiny) {
         var kinds = new ArrayList<>(List.of(FaultKind.KILL));
         for (var kind : FaultKind.values()) {
             kinds.addAll(Collections.nCopies(random.nextInt(2) * kind.weight(), kind));
@@ -114,12 +115,7 @@ record Plan(
             boolean overlaps =
                     !faults.isEmpty() && random.nextInt(3) == 0 && kind != FaultKind.REPLACE;
             int delay = random.nextInt(overlaps ? faults.getLast().millis() : 2_000);
-            int millis =
-                    pick(
-                            random, 300, 1_000, 1_000, 1_000, 2_000, 2_000, 2_000, 3_000, 3_000,
-                            6_000, 10_000, 20_000);
-            // Slowness does its harm only when it lasts.
-            millis = kind.toString().startsWith("slow/") ? pick(random, millis, 24_000) : millis;
+            int millis = longestMillis(random, kind, isTiny);
             faults.add(
                     new PlannedFault(
                             kind,
@@ -131,6 +127,18 @@ record Plan(
             end = Math.max(end, begin + faults.getLast().millis());
         }
         return faults;
+    }
+
+    /// Most faults last about as long as an election, and some outlast the leases of locks.
+    /// Slowness does its harm only when it lasts. But tiny thresholds turn each commit into many
+    /// entries, for which the limit on waits cannot hold while every entry is slow.
+    private static int longestMillis(RandomGenerator random, FaultKind kind, boolean isTiny) {
+        if (kind.isSlowness()) {
+            return isTiny ? 2_000 : pick(random, 3_000, 24_000);
+        }
+        return pick(
+                random, 300, 1_000, 1_000, 2_000, 2_000, 3_000, 3_000, 6_000, 12_000, 12_000,
+                20_000);
     }
 
     private static List<PlannedFault> siteFaults(RandomGenerator random) {

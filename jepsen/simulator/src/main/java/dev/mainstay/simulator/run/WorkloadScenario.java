@@ -32,7 +32,9 @@ final class WorkloadScenario implements Scenario {
     private static final Duration CALL = Duration.ofSeconds(5);
     private static final Duration RECOVERED = Duration.ofSeconds(1);
     private static final Duration EVENTFUL = Duration.ofMillis(300);
-    private static final int PROGRESS_PERCENT = 60;
+
+    /// The calm rate of the workloads that watch for timeouts, which end in the middle of a fault.
+    private static final int WATCHING_PERCENT = 60;
 
     private final Plan plan;
     private final SimulatedCluster cluster;
@@ -64,7 +66,10 @@ final class WorkloadScenario implements Scenario {
         calmFrom = Deadline.in(EVENTFUL);
         var workers = new Workers();
         for (var workload : workloads) {
-            int percent = workload.judgesTime() ? PROGRESS_PERCENT : plan.calmPercent();
+            int percent =
+                    workload.judgesTime() || workload.name().equals("sql-advisory")
+                            ? WATCHING_PERCENT
+                            : plan.calmPercent();
             for (var worker : workload.workers(target)) {
                 workers.start(workload, new PacedWorker(worker, this::isEventful, percent));
             }
