@@ -48,12 +48,12 @@ final class SqlLink implements AutoCloseable {
     /// Creates a link to the current leader.
     ///
     /// @param isolation one of [Connection]'s isolation constants
-    static SqlLink toLeader(WorkloadTarget site, int isolation) {
+    static SqlLink toLeader(WorkloadTarget site, int isolation, String... settings) {
         List<String> all = new ArrayList<>();
         for (var node = 0; node < site.nodes(); node++) {
             all.add(site.sqlAddress(node));
         }
-        return new SqlLink(site, all, "primary", isolation);
+        return new SqlLink(site, all, "primary", isolation, settings);
     }
 
     /// Creates the link of writer number `who`. Odd writers connect to the leader, and even writers

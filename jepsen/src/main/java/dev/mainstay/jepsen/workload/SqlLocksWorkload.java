@@ -20,6 +20,7 @@ import java.util.random.RandomGenerator;
 final class SqlLocksWorkload implements Workload {
 
     private static final double STEPS_PER_SECOND = 2;
+    private static final double LEADER_STEPS_PER_SECOND = 10;
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     @Override
@@ -55,15 +56,29 @@ final class SqlLocksWorkload implements Workload {
     public List<Worker> workers(WorkloadTarget site) {
         var scope = new WorkloadScope(site, name());
         var marks = new AtomicLong();
-        var workers = new ArrayList<>(List.of(peeker(scope)));
+        var workers =
+                new ArrayList<>(
+                        List.of(
+                                peeker(scope),
+                                marker(scope, toLeader(site), LEADER_STEPS_PER_SECOND, marks)));
         for (var node = 0; node < site.nodes(); node++) {
             workers.addAll(
                     List.of(
                             worker(scope, 2 * node),
                             worker(scope, 2 * node + 1),
-                            marker(scope, node, marks)));
+                            marker(scope, routed(site, node), STEPS_PER_SECOND, marks)));
         }
         return workers;
+    }
+
+    /// The session reads locally, so it goes on for a while on a leader that is cut off.
+    private static SqlLink toLeader(WorkloadTarget site) {
+        return SqlLink.toLeader(site, Connection.TRANSACTION_READ_COMMITTED, "ha.read_mode=local")
+                .waiting(TIMEOUT);
+    }
+
+    private static SqlLink routed(WorkloadTarget site, int node) {
+        return SqlLink.routed(site, node, Connection.TRANSACTION_READ_COMMITTED).waiting(TIMEOUT);
     }
 
     private static int mark(Connection c, WorkloadTarget site, long number) throws SQLException {
@@ -74,32 +89,28 @@ final class SqlLocksWorkload implements Workload {
                 number);
     }
 
-    private static Worker marker(WorkloadScope scope, int node, AtomicLong marks) {
+    private static Worker marker(WorkloadScope scope, SqlLink link, double rate, AtomicLong marks) {
         var client = scope.client();
-        var link =
-                SqlLink.routed(scope.site(), node, Connection.TRANSACTION_READ_COMMITTED)
-                        .waiting(TIMEOUT);
         SteppingWorker.Step step =
                 () -> {
                     long number = marks.incrementAndGet();
-                    var call = new Invocation("mark", List.of(number), WorkloadScope.at(node, ""));
+                    var call = new Invocation("mark", List.of(number), CallMetadata.NOTHING);
                     var _ =
                             client.write(
                                     call,
                                     () -> link.run(c -> mark(c, scope.site(), number)),
                                     _ -> ReplyEvents.ok(call.value(), 0));
                 };
-        return new SteppingWorker(2 * STEPS_PER_SECOND, step, link::close);
+        return new SteppingWorker(rate, step, link::close);
     }
 
     /// On the leader, this session gets the marked row before the last mark's commit is decided.
     private static Worker peeker(WorkloadScope scope) {
         var site = scope.site();
         var client = scope.client();
-        var link = SqlLink.toLeader(site, Connection.TRANSACTION_READ_COMMITTED).waiting(TIMEOUT);
+        var link = toLeader(site);
         SqlLink.Work<Long> peek =
                 c -> {
-                    SqlText.execute(c, "set local ha.read_mode = local");
                     var _ = mark(c, site, 0);
                     long seen =
                             number(
@@ -118,16 +129,14 @@ final class SqlLocksWorkload implements Workload {
                                     () -> link.run(peek),
                                     seen -> ReplyEvents.ok(List.of(seen), 0));
                 };
-        return new SteppingWorker(4 * STEPS_PER_SECOND, step, link::close);
+        return new SteppingWorker(LEADER_STEPS_PER_SECOND, step, link::close);
     }
 
     private static Worker worker(WorkloadScope scope, int who) {
         var site = scope.site();
         var client = scope.client();
         var random = scope.random(who);
-        var link =
-                SqlLink.routed(site, who / 2, Connection.TRANSACTION_READ_COMMITTED)
-                        .waiting(TIMEOUT);
+        var link = routed(site, who / 2);
         var locked = SqlText.name(site, "locked");
         SteppingWorker.Step step =
                 () -> {

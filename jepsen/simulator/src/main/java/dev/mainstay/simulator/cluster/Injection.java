@@ -45,7 +45,7 @@ public final class Injection {
         this.cluster = cluster;
         this.fault = fault;
         random = new SplittableRandom(fault.seed());
-        target = random.nextInt(3) == 0 ? cluster.leader() : anyNode();
+        target = fault.hitsLeader() ? cluster.leader() : anyNode();
         targets = fault.kind().hitsAll() ? cluster.nodes() : List.of(target);
         end = Deadline.in(Duration.ofMillis(fault.millis()));
     }

@@ -10,13 +10,15 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs all threads of one simulation on the calling thread, one step at a time, in simulated time.
 ///
-/// A step lasts until its thread blocks, and takes no time. A thread that wakes runs after a short
-/// random delay, so the seed decides the order of threads. The JVM calls this class while it
-/// starts, so it must have no static initializer.
+/// A step lasts until its thread blocks or is preempted, and takes no time. A thread that wakes
+/// runs after a short random delay, so the seed decides the order of threads. The JVM calls this
+/// class while it starts, so it must have no static initializer.
 public final class Scheduler {
 
     /// A step that reads the clock this often is waiting for it, so each further read takes time.
     private static final int FREE_CLOCK_READS = 50_000;
+
+    private static final int PREEMPTION_DISTANCE_MAX = 200;
 
     /// The thread whose step runs; null between two steps.
     static @Nullable SimulatedThread running;
@@ -33,6 +35,7 @@ public final class Scheduler {
     private long digest;
     private int clockReads;
     private int draws;
+    private int untilPreemption;
 
     private record Task(long due, long order, Runnable action) implements Comparable<Task> {
         @Override
@@ -60,6 +63,19 @@ public final class Scheduler {
     public static String runningStack() {
         var thread = running;
         return thread == null ? "" : thread.stack();
+    }
+
+    /// Sometimes ends the calling thread's step, as if it had lost the processor. The protocols'
+    /// rewritten classes call this before they touch what other threads share.
+    public static void mayPreempt() {
+        if (isSimulating()) {
+            var scheduler = SimulatedProcess.current().host().scheduler;
+            if (--scheduler.untilPreemption < 0) {
+                scheduler.untilPreemption = scheduler.random.nextInt(PREEMPTION_DISTANCE_MAX);
+                // Some pauses are long enough for a whole commit of another thread.
+                SimulatedThread.current().sleep(scheduler.random.nextInt(50) == 0 ? 10_000_000 : 1);
+            }
+        }
     }
 
     public Network network() {

@@ -28,6 +28,7 @@ import java.lang.classfile.constantpool.Utf8Entry;
 import java.lang.classfile.instruction.FieldInstruction;
 import java.lang.classfile.instruction.InvokeDynamicInstruction;
 import java.lang.classfile.instruction.InvokeInstruction;
+import java.lang.classfile.instruction.MonitorInstruction;
 import java.lang.classfile.instruction.StackInstruction;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.ConstantDesc;
@@ -39,6 +40,7 @@ import java.lang.invoke.MethodHandleInfo;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /// Applies the [Rules] to one class. The result has no stack maps, so the JVM must not verify it.
 final class ClassRewriter implements ClassTransform {
@@ -48,6 +50,8 @@ final class ClassRewriter implements ClassTransform {
     private static final ClassDesc STATICS = ClassDesc.of(Statics.class.getName());
     private static final ClassDesc SCHEDULER = ClassDesc.of(Scheduler.class.getName());
     private static final String THRESHOLDS = "dev/mainstay/statemachine/tuning/Thresholds";
+    private static final Pattern CONCURRENT =
+            Pattern.compile("java/util/concurrent/(?!TimeUnit).*");
 
     private final Rules rules;
     private final ClassModel model;
@@ -89,7 +93,7 @@ final class ClassRewriter implements ClassTransform {
                 }
             }
         }
-        return isConcerned || hasThresholds;
+        return isConcerned || hasThresholds || rules.preempts(name);
     }
 
     private boolean isInterface() {
@@ -196,8 +200,32 @@ final class ClassRewriter implements ClassTransform {
                 out.ldc(model.thisClass())
                         .invokestatic(STATICS, "register", MethodTypeDesc.of(CD_void, CD_Class));
             }
-            code.forEach(element -> writeElement(out, element, isInitializer));
+            boolean preempts = rules.preempts(name) && !member.startsWith("<");
+            for (var element : code) {
+                if (preempts && synchronizes(element)) {
+                    out.invokestatic(SCHEDULER, "mayPreempt", ConstantDescs.MTD_void);
+                }
+                writeElement(out, element, isInitializer);
+            }
         }
+    }
+
+    private boolean synchronizes(CodeElement element) {
+        return switch (element) {
+            case MonitorInstruction monitor -> monitor.opcode() == Opcode.MONITORENTER;
+            case InvokeInstruction call ->
+                    CONCURRENT.matcher(call.owner().asInternalName()).matches()
+                            && !call.name().equalsString("<init>");
+            case FieldInstruction access ->
+                    access.owner().equals(model.thisClass())
+                            && model.fields().stream()
+                                    .anyMatch(field ->
+                                            field.fieldName().equals(access.name())
+                                                    && (field.flags().flagsMask()
+                                                                    & ClassFile.ACC_VOLATILE)
+                                                            != 0);
+            default -> false;
+        };
     }
 
     private static void returnZero(CodeBuilder out, TypeKind kind) {

@@ -20,9 +20,11 @@ public final class Rules {
 
     private final Map<String, List<Replacement>> replacements = new HashMap<>();
     private final Map<String, List<Rule>> rules = new LinkedHashMap<>();
+    private final List<String> preempted = new ArrayList<>();
 
     enum Kind {
         REPLACEMENTS,
+        PREEMPT,
         SKIP,
         PER_PROCESS,
         RARE
@@ -51,6 +53,10 @@ public final class Rules {
         var words = (line + " # #").split("[ #]", 4);
         var kind = Kind.valueOf(words[0].replace('-', '_').toUpperCase(Locale.ROOT));
         var type = words[1].replace('.', '/');
+        if (kind == Kind.PREEMPT) {
+            preempted.add(type + "/");
+            return;
+        }
         // A rule for a class that has moved must not go unnoticed.
         var bytes = read("/" + type + ".class");
         if (kind == Kind.REPLACEMENTS) {
@@ -74,6 +80,10 @@ public final class Rules {
                 .sorted()
                 .distinct()
                 .toList();
+    }
+
+    boolean preempts(String type) {
+        return preempted.stream().anyMatch(type::startsWith);
     }
 
     Set<String> classes() {

@@ -109,16 +109,21 @@ record Plan(
             kinds.addAll(Collections.nCopies(random.nextInt(2) * kind.weight(), kind));
         }
         var faults = new ArrayList<PlannedFault>();
+        // Half of the seeds have only short faults, and mostly hit the leader.
+        boolean isBrisk = random.nextBoolean();
         long begin = 0;
         for (long end = 0; end < LENGTH.toMillis(); ) {
             var kind = kinds.get(random.nextInt(kinds.size()));
             boolean overlaps =
                     !faults.isEmpty() && random.nextInt(3) == 0 && kind != FaultKind.REPLACE;
-            int delay = random.nextInt(overlaps ? faults.getLast().millis() : 2_000);
-            int millis = longestMillis(random, kind, isTiny);
+            int delay =
+                    random.nextInt(overlaps ? faults.getLast().millis() : isBrisk ? 1_200 : 2_000);
+            int millis =
+                    isBrisk ? pick(random, 500, 1_500, 3_000) : longestMillis(random, kind, isTiny);
             faults.add(
                     new PlannedFault(
                             kind,
+                            random.nextInt(4) < (isBrisk ? 3 : 1),
                             overlaps,
                             delay,
                             random.nextInt(millis / 2, millis),
@@ -129,16 +134,14 @@ record Plan(
         return faults;
     }
 
-    /// Most faults last about as long as an election, and some outlast the leases of locks.
+    /// Some faults last about as long as an election, and some outlast the leases of locks.
     /// Slowness does its harm only when it lasts. But tiny thresholds turn each commit into many
     /// entries, for which the limit on waits cannot hold while every entry is slow.
     private static int longestMillis(RandomGenerator random, FaultKind kind, boolean isTiny) {
         if (kind.isSlowness()) {
-            return isTiny ? 2_000 : pick(random, 3_000, 24_000);
+            return isTiny ? 2_000 : 24_000;
         }
-        return pick(
-                random, 300, 1_000, 1_000, 2_000, 2_000, 3_000, 3_000, 6_000, 12_000, 12_000,
-                20_000);
+        return pick(random, 300, 1_000, 2_000, 3_000, 6_000, 12_000, 12_000, 20_000);
     }
 
     private static List<PlannedFault> siteFaults(RandomGenerator random) {
@@ -156,6 +159,7 @@ record Plan(
                 .map(kind ->
                         new PlannedFault(
                                 kind,
+                                random.nextBoolean(),
                                 false,
                                 random.nextInt(2_000),
                                 random.nextInt(100, 3_000),
