@@ -83,7 +83,7 @@ short_blackbox() {
   return $rc
 }
 
-short_simulation() { check simulates_alike 6 9 11; }
+short_simulation() { check simulates_alike 9 10 11; }
 
 # The torture suite with a seed of this commit, and one planted bug per commit.
 short_torture() {

@@ -18,7 +18,7 @@ public final class Scheduler {
     /// A step that reads the clock this often is waiting for it, so each further read takes time.
     private static final int FREE_CLOCK_READS = 50_000;
 
-    private static final int PREEMPTION_DISTANCE_MAX = 200;
+    private static final int PLACES_PER_PREEMPTION = 128;
 
     /// The thread whose step runs; null between two steps.
     static @Nullable SimulatedThread running;
@@ -35,7 +35,6 @@ public final class Scheduler {
     private long digest;
     private int clockReads;
     private int draws;
-    private int untilPreemption;
 
     private record Task(long due, long order, Runnable action) implements Comparable<Task> {
         @Override
@@ -67,13 +66,16 @@ public final class Scheduler {
 
     /// Sometimes ends the calling thread's step, as if it had lost the processor. The protocols'
     /// rewritten classes call this before they touch what other threads share.
-    public static void mayPreempt() {
+    ///
+    /// The choice depends only on the step and the place. A count of places would include those
+    /// that a class's initializer passes, in only one of a JVM's simulations.
+    public static void mayPreempt(int place) {
         if (isSimulating()) {
-            var scheduler = SimulatedProcess.current().host().scheduler;
-            if (--scheduler.untilPreemption < 0) {
-                scheduler.untilPreemption = scheduler.random.nextInt(PREEMPTION_DISTANCE_MAX);
+            long choice = SimulatedProcess.current().host().scheduler.hash(place);
+            if (choice % PLACES_PER_PREEMPTION == 0) {
                 // Some pauses are long enough for a whole commit of another thread.
-                SimulatedThread.current().sleep(scheduler.random.nextInt(50) == 0 ? 10_000_000 : 1);
+                SimulatedThread.current()
+                        .tryPause(choice / PLACES_PER_PREEMPTION % 64 == 0 ? 10_000_000 : 0);
             }
         }
     }
@@ -162,7 +164,11 @@ public final class Scheduler {
     /// Returns a random number for the running step. It depends on no other step's draws, so a
     /// library that draws only once in a JVM disturbs little.
     long draw() {
-        return new SplittableRandom(seed * 0x2545_F491_4F6C_DD1DL + (steps << 20) + draws++)
+        return hash(draws++);
+    }
+
+    private long hash(int number) {
+        return new SplittableRandom(seed * 0x2545_F491_4F6C_DD1DL + (steps << 32) + number)
                 .nextLong();
     }
 }

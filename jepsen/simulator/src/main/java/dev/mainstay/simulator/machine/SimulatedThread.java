@@ -3,6 +3,7 @@ package dev.mainstay.simulator.machine;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
@@ -68,7 +69,6 @@ final class SimulatedThread {
 
     /// Waits as in a system call: without using up an unpark or an interrupt. Whoever makes the
     /// condition true must call [#wake]. Returns false after `nanos` of true time.
-    @SuppressWarnings("ThreadPriorityCheck") // the yield hands the continuation to submit
     boolean await(BooleanSupplier condition, long nanos) {
         long began = scheduler.now();
         var isWaiting = new AtomicBoolean();
@@ -82,15 +82,31 @@ final class SimulatedThread {
                             }
                         });
             }
-            isSuspended = true;
-            Thread.yield();
-            if (isSuspended) {
-                isSuspended = false;
+            if (!trySuspend()) {
                 throw new AssertionError("a thread waits while it initializes a class");
             }
         }
         isWaiting.set(false);
         return condition.getAsBoolean();
+    }
+
+    /// Waits for [#wake]. Returns false at once if the thread initializes a class, and so is
+    /// pinned.
+    @SuppressWarnings("ThreadPriorityCheck") // the yield hands the continuation to submit
+    private boolean trySuspend() {
+        isSuspended = true;
+        Thread.yield();
+        boolean wasWoken = !isSuspended;
+        isSuspended = false;
+        return wasWoken;
+    }
+
+    /// Lets other threads run for up to `nanos`. Has no effect at all on a pinned thread.
+    void tryPause(long nanos) {
+        var timer = new FutureTask<>(this::wake, true);
+        scheduler.after(nanos, timer);
+        var _ = trySuspend();
+        timer.cancel(false);
     }
 
     void sleep(long nanos) {

@@ -6,6 +6,7 @@ import static java.lang.constant.ConstantDescs.CD_String;
 import static java.lang.constant.ConstantDescs.CD_boolean;
 import static java.lang.constant.ConstantDescs.CD_void;
 
+import dev.mainstay.simulator.machine.KeptReference;
 import dev.mainstay.simulator.machine.Replaces.Scope;
 import dev.mainstay.simulator.machine.Scheduler;
 import dev.mainstay.simulator.machine.Statics;
@@ -23,12 +24,14 @@ import java.lang.classfile.FieldTransform;
 import java.lang.classfile.MethodModel;
 import java.lang.classfile.Opcode;
 import java.lang.classfile.TypeKind;
+import java.lang.classfile.constantpool.ClassEntry;
 import java.lang.classfile.constantpool.MemberRefEntry;
 import java.lang.classfile.constantpool.Utf8Entry;
 import java.lang.classfile.instruction.FieldInstruction;
 import java.lang.classfile.instruction.InvokeDynamicInstruction;
 import java.lang.classfile.instruction.InvokeInstruction;
 import java.lang.classfile.instruction.MonitorInstruction;
+import java.lang.classfile.instruction.NewObjectInstruction;
 import java.lang.classfile.instruction.StackInstruction;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.ConstantDesc;
@@ -49,6 +52,7 @@ final class ClassRewriter implements ClassTransform {
 
     private static final ClassDesc STATICS = ClassDesc.of(Statics.class.getName());
     private static final ClassDesc SCHEDULER = ClassDesc.of(Scheduler.class.getName());
+    private static final ClassDesc KEPT = ClassDesc.of(KeptReference.class.getName());
     private static final String THRESHOLDS = "dev/mainstay/statemachine/tuning/Thresholds";
     private static final Pattern CONCURRENT =
             Pattern.compile("java/util/concurrent/(?!TimeUnit).*");
@@ -81,6 +85,7 @@ final class ClassRewriter implements ClassTransform {
         for (var entry : model.constantPool()) {
             if (entry instanceof MemberRefEntry member) {
                 var owner = member.owner().asInternalName();
+                isConcerned |= isWeak(member.owner());
                 hasThresholds |=
                         owner.equals(THRESHOLDS) && !name.equals(THRESHOLDS) && !isInterface();
                 for (var replacement : rules.replacements(owner)) {
@@ -94,6 +99,11 @@ final class ClassRewriter implements ClassTransform {
             }
         }
         return isConcerned || hasThresholds || rules.preempts(name);
+    }
+
+    private boolean isWeak(ClassEntry type) {
+        return name.startsWith("dev/mainstay/")
+                && type.name().equalsString("java/lang/ref/WeakReference");
     }
 
     private boolean isInterface() {
@@ -201,9 +211,14 @@ final class ClassRewriter implements ClassTransform {
                         .invokestatic(STATICS, "register", MethodTypeDesc.of(CD_void, CD_Class));
             }
             boolean preempts = rules.preempts(name) && !member.startsWith("<");
+            int place = (name + member).hashCode();
             for (var element : code) {
                 if (preempts && synchronizes(element)) {
-                    out.invokestatic(SCHEDULER, "mayPreempt", ConstantDescs.MTD_void);
+                    out.loadConstant(place++)
+                            .invokestatic(
+                                    SCHEDULER,
+                                    "mayPreempt",
+                                    MethodTypeDesc.of(CD_void, ConstantDescs.CD_int));
                 }
                 writeElement(out, element, isInitializer);
             }
@@ -276,6 +291,10 @@ final class ClassRewriter implements ClassTransform {
 
     private void writeElement(CodeBuilder out, CodeElement element, boolean isInitializer) {
         switch (element) {
+            case NewObjectInstruction creation when isWeak(creation.className()) -> out.new_(KEPT);
+            case InvokeInstruction call
+                    when isWeak(call.owner()) && call.opcode() == Opcode.INVOKESPECIAL ->
+                    out.invokespecial(KEPT, ConstantDescs.INIT_NAME, call.typeSymbol());
             // The time at which a class was loaded must lie before every simulation.
             case InvokeInstruction call
                     when isInitializer
