@@ -139,9 +139,13 @@ public final class Injection {
         return cluster.nodes().get(random.nextInt(cluster.nodes().size()));
     }
 
-    /// Returns a time in which each order of magnitude is equally likely.
+    /// Returns a time of any order of magnitude, more often of a high one.
     private long chooseMillis(int least, int most) {
-        long millis = (long) (least * StrictMath.pow((double) most / least, random.nextDouble()));
+        long millis =
+                (long)
+                        (least
+                                * StrictMath.pow(
+                                        (double) most / least, Math.sqrt(random.nextDouble())));
         detail = ", by %d ms".formatted(millis);
         return millis;
     }
