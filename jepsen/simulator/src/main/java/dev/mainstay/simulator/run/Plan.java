@@ -111,6 +111,11 @@ record Plan(
         var faults = new ArrayList<PlannedFault>();
         // Half of the seeds have only short faults, and mostly hit the leader.
         boolean isBrisk = random.nextBoolean();
+        if (!isBrisk) {
+            // These are the usual lasting faults of a cloud.
+            kinds.addAll(Collections.nCopies(5, FaultKind.SLOW_SYNC));
+            kinds.addAll(Collections.nCopies(5, FaultKind.ISOLATE));
+        }
         long begin = 0;
         for (long end = 0; end < LENGTH.toMillis(); ) {
             var kind = kinds.get(random.nextInt(kinds.size()));
