@@ -5,6 +5,8 @@
   <!-- Maven only checks these sources. jepsen/simulate builds what it runs. -->
   <artifactId>simulator</artifactId>
   <dependencies>
+    <!-- First, because a jar of Ratis has a copy of these annotations. -->
+    <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
     <dependency><groupId>dev.mainstay</groupId><artifactId>support</artifactId></dependency>
     <dependency><groupId>dev.mainstay</groupId><artifactId>consensus</artifactId></dependency>
     <dependency><groupId>dev.mainstay</groupId><artifactId>statemachine</artifactId></dependency>

@@ -32,8 +32,23 @@ public final class Mutants {
         return new Mutants("jepsen/src/mutants");
     }
 
+    /// Compiles a mutant for the simulator. Returns the reason if it cannot, else the empty string.
+    public static String plant(String name, Path into) throws IOException {
+        var mutants = ofCheckout().withSimulated();
+        try {
+            mutants.compile(
+                    mutants.find(name)
+                            .orElseThrow(
+                                    () -> new CannotPlantException("there is no mutant " + name)),
+                    into);
+            return "";
+        } catch (CannotPlantException e) {
+            return String.valueOf(e.getMessage());
+        }
+    }
+
     /// Returns these mutants, and those that only the simulator is expected to convict.
-    public Mutants withSimulated() {
+    Mutants withSimulated() {
         return new Mutants(folders.getFirst(), "jepsen/simulator/mutants");
     }
 
