@@ -90,6 +90,9 @@ final class ApplyBridge extends BaseStateMachine {
         /// then.
         boolean isInstallDue();
 
+        /// See [AdoptedIndex].
+        LogIndex adoptedIndex() throws IOException;
+
         /// Reports a fatal error, on any thread.
         void failed(String reason, @Nullable Throwable cause);
 
@@ -140,7 +143,9 @@ final class ApplyBridge extends BaseStateMachine {
             events.installed();
         }
         LogStateCheck.reconcile(
-                storage.getStorageDir().getCurrentDir().toPath(), machine.durable());
+                storage.getStorageDir().getCurrentDir().toPath(),
+                machine.durable(),
+                events.adoptedIndex());
         getLifeCycle().startAndTransition(this::startAfterDurable);
     }
 

@@ -163,6 +163,11 @@ final class MemberEvents
     }
 
     @Override
+    public LogIndex adoptedIndex() throws IOException {
+        return AdoptedIndex.in(plan.settings().directory()).read();
+    }
+
+    @Override
     public void appended(RaftClientRequest request) {
         proposals.appended(request);
     }

@@ -38,15 +38,28 @@ class LogStateCheckTest {
 
     @Test
     void aLogThatGoesBeyondTheState_stays() throws Exception {
-        LogStateCheck.reconcile(current, at(1, segments.getFirst().end()));
+        LogStateCheck.reconcile(current, at(1, segments.getFirst().end()), LogIndex.NONE);
 
         assertThat(SegmentFile.in(current)).isEqualTo(segments);
     }
 
     @Test
     void aLogThatEndsBeforeTheState_goes() throws Exception {
-        LogStateCheck.reconcile(current, at(1, 1_000_000));
+        LogStateCheck.reconcile(current, at(1, 1_000_000), LogIndex.NONE);
 
+        assertThat(SegmentFile.in(current)).isEmpty();
+    }
+
+    @Test
+    void aTailOfAnotherTerm_goes_onlyUnderAnAdoptedCheckpointThatNoEntryMayFollow()
+            throws Exception {
+        var state = at(2, segments.getFirst().end());
+        assertThatThrownBy(() -> LogStateCheck.reconcile(current, state, LogIndex.NONE))
+                .hasMessageContaining("is of term 1");
+        LogStateCheck.reconcile(current, at(0, state.index().value()), state.index());
+        assertThat(SegmentFile.in(current)).isEqualTo(segments);
+
+        LogStateCheck.reconcile(current, state, state.index());
         assertThat(SegmentFile.in(current)).isEmpty();
     }
 
@@ -62,7 +75,8 @@ class LogStateCheckTest {
             file.write(before ^ 1);
         }
 
-        assertThatThrownBy(() -> LogStateCheck.reconcile(current, at(1, first.end())))
+        assertThatThrownBy(
+                        () -> LogStateCheck.reconcile(current, at(1, first.end()), LogIndex.NONE))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("replace this member");
         assertThat(SegmentFile.in(current)).isEqualTo(segments);
