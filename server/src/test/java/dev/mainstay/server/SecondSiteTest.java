@@ -298,6 +298,7 @@ class SecondSiteTest implements RecoveryProgress {
         var _ = c.sites("Promote", Map.of("force", "true"));
         awaitRole(List.of(c), "primary");
         b.awaitSql(HEALTH, "fenced");
+        assertThat(c.probe().epoch()).as("above the rival's claim").isEqualTo(3);
         insert(c, "3");
         var _ = b.sites("Follow", Map.of("sources", c.address()));
         b.awaitSql(VALUES, "1,2,3");
@@ -557,23 +558,83 @@ class SecondSiteTest implements RecoveryProgress {
         var url = "file://" + folder.resolve("archive");
         try (var files = ArchiveFiles.open(url, ArchiveAccess.DEFAULT)) {
             var _ = ArchiveFolder.create(files, 1, false, 0);
-            var rival = new EpochClaim(2, Epoch.Cause.PROMOTION, 10, 0, "rival");
+            var rival = new EpochClaim(2, Epoch.Cause.PROMOTION, 10, 0, 1, "rival");
             var _ = new EpochClaims(files, 1, Epochs.NONE).create(rival);
         }
         b.sql("ALTER SYSTEM SET ha.archive = '" + url + "'");
         Await.value("the fence is stored", () -> b.probe().fence(), fence -> fence != 0);
 
-        // A file in the place of this folder makes the claims read-only.
-        var unfinished = folder.resolve("archive/epochs/tmp");
-        Files.delete(unfinished);
-        Files.createFile(unfinished);
+        var obstacle = makeClaimsReadOnly();
         assertThatThrownBy(() -> b.sites("Resume", force)).hasMessageContaining("stays fenced");
         assertRefusesWrites(b);
 
-        Files.delete(unfinished);
+        Files.delete(obstacle);
         var _ = b.sites("Resume", force);
         var _ = awaitStatus(b, "epoch", "3"::equals);
         insert(b, "2");
+    }
+
+    /// Returns a file whose removal makes the claims writable again.
+    private Path makeClaimsReadOnly() throws Exception {
+        var unfinished = folder.resolve("archive/epochs/tmp");
+        Files.delete(unfinished);
+        return Files.createFile(unfinished);
+    }
+
+    @Test
+    @Tag("long")
+    @Tag("release")
+    void ofRivalsInOneEpoch_theHolderOfTheClaimWrites_whateverTheirRanks() throws Exception {
+        var a = primary(1).getFirst();
+        var b = standby(a, 1).getFirst();
+        var c = standby(a, configure("c", 1)).getFirst();
+        var _ = archive(a);
+        insert(a, "2");
+        b.awaitSql(VALUES, "1,2");
+        c.awaitSql(VALUES, "1,2");
+        stop(a);
+        stop(c);
+        var _ = b.sites("Promote", Map.of("force", "true"));
+        awaitRole(List.of(b), "primary");
+        stop(b);
+
+        Files.move(folder.resolve("archive"), folder.resolve("unmounted"));
+        Files.createFile(folder.resolve("archive"));
+        start(c);
+        var founders = MembershipText.format(Objects.requireNonNull(c.probe().following()).site());
+        var _ = peerCall(c, "Promote", Map.of("founders", founders, "term", "50"));
+        awaitRole(List.of(c), "primary");
+        start(b);
+        assertThat(b.sites("Status", Map.of())).containsEntry("role", "primary");
+        c.awaitSql(HEALTH, "fenced");
+        awaitRole(List.of(b), "primary");
+        insert(b, "3");
+    }
+
+    @Test
+    @Tag("long")
+    @Tag("release")
+    void aForcedPromotion_goesAboveTheClaimsOfAReadOnlyArchive() throws Exception {
+        var a = primary(1).getFirst();
+        var b = standby(a, 1).getFirst();
+        var url = archive(a);
+        insert(a, "2");
+        b.awaitSql(VALUES, "1,2");
+        stop(a);
+        try (var files = ArchiveFiles.open(url, ArchiveAccess.DEFAULT)) {
+            var rival = new EpochClaim(2, Epoch.Cause.PROMOTION, 10, 0, 2, "replacement");
+            var _ = new EpochClaims(files, 1, Epochs.NONE).create(rival);
+        }
+        var obstacle = makeClaimsReadOnly();
+        var _ = awaitStatus(b, "is_live", "false"::equals);
+        assertThatThrownBy(() -> b.sites("Promote", Map.of()))
+                .hasMessageContaining("empty this cluster's data directories");
+        assertThat(b.sites("Promote", Map.of("force", "true")).get("unclaimed")).isNotEmpty();
+        assertThat(awaitStatus(b, "role", role -> !role.equals("standby"))).isEqualTo("primary");
+        awaitRole(List.of(b), "primary");
+        insert(b, "3");
+        Files.delete(obstacle);
+        Await.until("the claim is made later", () -> b.probe().holdsClaim());
     }
 
     /// Plays a stopped primary whose port does not answer, and which still renews its idle mark.

@@ -121,7 +121,7 @@ class ReturningNodesTest {
 
     @Test
     @Tag("release")
-    void throughTheArchive_onlyAReplacementOrARecovery_fencesTheOldCluster() throws IOException {
+    void throughTheArchive_onlyAReplacement_fencesTheOldCluster() throws IOException {
         var nodes = nodes("hosts", 2);
         var old = nodes.getFirst();
         var other = nodes.getLast();
@@ -142,9 +142,10 @@ class ReturningNodesTest {
         other.run("restore", "--archive", url);
         other.start();
         other.write(9);
-        assertThat(archive.resolve("epochs")).doesNotExist();
         other.kill();
-        other.run("recover", "--yes");
+        assertThat(other.attempt("recover", "--yes").out())
+                .contains("--replace would also fence", "recovered;");
+        assertThat(archive.resolve("epochs")).doesNotExist();
         other.loseDisk();
         old.kill();
         old.start();
@@ -157,13 +158,42 @@ class ReturningNodesTest {
         other.start();
         other.write(3);
         old.kill();
-        assertThat(old.attempt("recover", "--yes").err())
-                .contains("another cluster has taken over");
         old.run("recover", "--yes", "--replace");
         other.awaitSql(fenced, ".*a recovery at .* has claimed epoch 3.*");
         old.start();
         old.write(4);
         old.awaitNumbers("1,2,4");
+
+        // The commits of the fenced cluster can be read beside its successor.
+        other.kill();
+        other.run("recover", "--yes");
+        other.start();
+        other.write(5);
+        other.awaitNumbers("1,3,5");
+        old.write(6);
+    }
+
+    @Test
+    void aReplacingRecovery_needsNoArchive_andAPlainOneOutlivesALostArchive() throws IOException {
+        var node = nodes("host", 1).getFirst();
+        node.start("--init");
+        node.write(1);
+        node.kill();
+        node.run("recover", "--yes", "--replace");
+        node.start();
+        var archive = Files.createDirectory(folder.resolve("archive"));
+        node.awaitSql("ALTER SYSTEM SET ha.archive = 'file://" + archive + "'", "");
+        node.awaitSql("SELECT count(*) FROM ha.recovery_window", "1");
+        node.kill();
+
+        Files.move(node.directory().resolve("before-recovery"), folder.resolve("kept"));
+        Files.move(archive, folder.resolve("lost"));
+        assertThat(node.attempt("recover", "--yes", "--replace").err())
+                .contains("leave out --replace");
+        node.run("recover", "--yes");
+        node.start();
+        node.write(2);
+        node.awaitNumbers("1,2");
     }
 
     @Test

@@ -71,18 +71,24 @@ record EpochRecorder(Gateway gateway, ArchiveState state) {
                                     0,
                                     fork,
                                     0));
-            state.publish(own);
         } else if (claimed < own.number() && own.isClaimed()) {
             var epoch = own.all().getLast();
             var node = gateway.membership().voters().getFirst().grpcAddress();
-            var _ =
+            highest =
                     claims.create(
                             new EpochClaim(
                                     epoch.number(),
                                     epoch.cause(),
                                     epoch.holder(),
                                     epoch.rank(),
+                                    claims.cluster(),
                                     node));
+        }
+        if (highest != null
+                && highest.holder() == own.holder()
+                && highest.number() == own.number()
+                && !own.holdsClaim()) {
+            state.publish(own.withClaimStored());
         }
         TimelineEpoch.of(own, claims.cluster()).write(timeline);
     }

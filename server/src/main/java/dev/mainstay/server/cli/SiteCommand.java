@@ -131,7 +131,7 @@ final class SiteCommand {
             Terminal.print(losses(report));
             if (!report.getOrDefault("unclaimed", "").isEmpty()) {
                 Terminal.print(
-                        "The epoch is claimed when the archive is back (%s)."
+                        "The epoch is claimed when the archive can be written (%s). Until then, keep the old primary stopped."
                                 .formatted(report.get("unclaimed")));
             }
             if (!report.getOrDefault("unread", "").isEmpty()) {

@@ -134,7 +134,8 @@ public final class LocalSource implements EntrySource {
                     Objects.requireNonNullElse(
                             gateway.members().announcedUpstream(request.announced()), ""),
                     history.databaseId(gateway.clusterId()),
-                    history.number());
+                    history.number(),
+                    history.holdsClaim());
         }
     }
 }

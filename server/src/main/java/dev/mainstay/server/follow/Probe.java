@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 ///   not cascade
 /// @param database the id of the node's database; 0 from release 0.4
 /// @param epoch the number of the node's current epoch; 0 from release 0.4
+/// @param holdsClaim whether the archive is known to have the claim of that epoch
 public record Probe(
         long cluster,
         SourceState state,
@@ -49,7 +50,8 @@ public record Probe(
         Membership founders,
         String announcedUpstream,
         long database,
-        long epoch) {
+        long epoch,
+        boolean holdsClaim) {
 
     /// Long enough for a new TLS connection to a distant site.
     private static final long TIMEOUT_MILLIS = 2_000;
@@ -147,7 +149,9 @@ public record Probe(
         FollowProtocol.putText(out, following == null ? "" : following.text());
         FollowProtocol.putText(out, MembershipText.format(founders));
         FollowProtocol.putText(out, announcedUpstream);
-        return out.int64(database).int64(epoch).toByteArray();
+        out.int64(database).int64(epoch);
+        FollowProtocol.putFlag(out, holdsClaim);
+        return out.toByteArray();
     }
 
     private static Probe read(ByteBuffer in) {
@@ -165,7 +169,8 @@ public record Probe(
                 MembershipText.parse(FollowProtocol.text(in)),
                 FollowProtocol.text(in),
                 in.hasRemaining() ? in.getLong() : 0,
-                in.hasRemaining() ? in.getLong() : 0);
+                in.hasRemaining() ? in.getLong() : 0,
+                in.hasRemaining() && FollowProtocol.flag(in));
     }
 
     private static @Nullable Following following(String text) {

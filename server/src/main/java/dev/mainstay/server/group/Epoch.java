@@ -25,6 +25,7 @@ public record Epoch(
         PROMOTION,
         /// `site resume --force`, by which a fenced primary takes its database back.
         RESUMPTION,
+        /// `recover`, whose epoch is claimed only with `--replace`.
         RECOVERY,
         /// `restore --replace`.
         REPLACEMENT,

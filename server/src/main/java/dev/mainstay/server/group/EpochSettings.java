@@ -50,7 +50,7 @@ public final class EpochSettings {
 
     /// Returns the value of [#EPOCHS].
     public static String text(Epochs epochs) {
-        var lines = new ArrayList<>(List.of(Long.toString(epochs.database())));
+        var lines = new ArrayList<>(List.of(words(epochs.database(), epochs.storedClaim())));
         for (var epoch : epochs.all()) {
             lines.add(words(forkText(epoch), epoch.number(), epoch.cause(), epoch.holder()));
         }
@@ -62,9 +62,11 @@ public final class EpochSettings {
             return Epochs.NONE;
         }
         var lines = text.lines().toList();
+        var head = lines.getFirst().split(" ", -1);
         return new Epochs(
-                Long.parseLong(lines.getFirst()),
+                Long.parseLong(head[0]),
                 0,
+                Long.parseLong(head[1]),
                 lines.stream().skip(1).map(EpochSettings::parseEpoch).toList());
     }
 
@@ -108,7 +110,7 @@ public final class EpochSettings {
                 text.startsWith(ORIGIN)
                         ? Long.parseLong(lines.removeFirst().substring(ORIGIN.length()))
                         : 0;
-        var epochs = new Epochs(known.database(), origin, known.all());
+        var epochs = new Epochs(known.database(), origin, known.storedClaim(), known.all());
         for (var line : lines.subList(known.promotions().size(), lines.size())) {
             epochs = epochs.then(parseEpoch(words(line, epochs.number() + 1, Cause.PROMOTION, 0)));
         }
@@ -142,7 +144,7 @@ public final class EpochSettings {
                             LogPosition.NONE,
                             0));
         }
-        return new Epochs(0, 0, restores);
+        return new Epochs(0, 0, 0, restores);
     }
 
     private static String words(Object... values) {

@@ -19,9 +19,11 @@ import org.jspecify.annotations.Nullable;
 /// @param database see [#databaseId]; 0 if the database began with the state's cluster
 /// @param origin 0, or a random number if a restore has begun this history under a given cluster
 ///   id. The logs of different origins have nothing to do with each other
-public record Epochs(long database, long origin, List<Epoch> all) {
+/// @param storedClaim the number of the last epoch whose claim is known to be in the archive; 0 for
+///   none
+public record Epochs(long database, long origin, long storedClaim, List<Epoch> all) {
 
-    public static final Epochs NONE = new Epochs(0, 0, List.of());
+    public static final Epochs NONE = new Epochs(0, 0, 0, List.of());
 
     public Epochs {
         all = List.copyOf(all);
@@ -52,6 +54,15 @@ public record Epochs(long database, long origin, List<Epoch> all) {
         return !all.isEmpty() && all.getLast().holder() != 0;
     }
 
+    /// Returns whether the archive is known to have this cluster's claim of the current epoch.
+    public boolean holdsClaim() {
+        return storedClaim == number();
+    }
+
+    public Epochs withClaimStored() {
+        return new Epochs(database, origin, number(), all);
+    }
+
     /// Returns the number by which the archive's claims name this history's cluster; never 0.
     public long holder() {
         return isClaimed() ? all.getLast().holder() : timelineId() | 1;
@@ -59,16 +70,20 @@ public record Epochs(long database, long origin, List<Epoch> all) {
 
     public Epochs then(Epoch next) {
         assert next.number() > number() : next + " does not follow " + this;
-        return new Epochs(database, origin, Stream.concat(all.stream(), Stream.of(next)).toList());
+        return new Epochs(
+                database,
+                origin,
+                storedClaim,
+                Stream.concat(all.stream(), Stream.of(next)).toList());
     }
 
     public Epochs withDatabase(long id) {
-        return new Epochs(id, origin, all);
+        return new Epochs(id, origin, storedClaim, all);
     }
 
     /// Returns this history for a log that no standby of the old one can follow.
     public Epochs withOrigin(long id) {
-        return new Epochs(database, id, select(Cause::createsCluster));
+        return new Epochs(database, id, storedClaim, select(Cause::createsCluster));
     }
 
     private List<Epoch> select(Predicate<Cause> causes) {

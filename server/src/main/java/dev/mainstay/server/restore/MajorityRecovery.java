@@ -28,8 +28,8 @@ import java.util.Set;
 /// cluster, like etcd's `--force-new-cluster`.
 ///
 /// The cluster gets a new identity, because members of the old one may come back and elect each
-/// other. Those that reach the new cluster or the archive learn of its epoch, and stop. The
-/// member's old files are kept in [#KEPT].
+/// other. Those that reach the new cluster or find its claim in the archive stop. The member's old
+/// files are kept in [#KEPT].
 public final class MajorityRecovery {
 
     private static final String KEPT = "before-recovery";

@@ -66,7 +66,7 @@ public final class EpochWatch {
             var found =
                     call == null
                             ? List.<String>of()
-                            : call.await(timeout).stream().map(EpochWatch::explain).toList();
+                            : call.await(timeout).stream().map(this::explain).toList();
             var fence = node.gateway.fence();
             if (!found.equals(reasons) && fence.stored().target().isEmpty()) {
                 found.forEach(reason -> LOG.warn("takes no more writes: {}", reason));
@@ -81,12 +81,8 @@ public final class EpochWatch {
         }
     }
 
-    private static String explain(EpochClaim claim) {
-        return withWayBack(
-                claim.describe()
-                        + (claim.cause().createsCluster()
-                                ? ". To join the new cluster, empty this cluster's data directories"
-                                : ". To become its standby: mainstay site follow " + claim.node()));
+    private String explain(EpochClaim claim) {
+        return withWayBack(claim.describe() + ". " + claim.adviceFor(node.cluster));
     }
 
     static String withWayBack(String reason) {

@@ -170,7 +170,7 @@ final class Fencing {
             }
         } catch (EpochClaims.TakenException e) {
             if (!reclaims) {
-                throw SiteNode.refusal(EpochWatch.withWayBack(String.valueOf(e.getMessage())));
+                throw SiteNode.refusal(EpochWatch.withWayBack(e.withAdvice()));
             }
             reclaim();
         } catch (IOException e) {
@@ -194,6 +194,7 @@ final class Fencing {
                                     Epoch.Cause.RESUMPTION,
                                     own.holder(),
                                     0,
+                                    node.cluster,
                                     node.address());
                     return claims.claimNext(wanted, EpochClaims.YieldTo.NOBODY);
                 });

@@ -51,6 +51,9 @@ final class Promotion {
     /// The term of another standby that has been promoted; 0 if none is known.
     private long successorTerm;
 
+    /// The epoch of that standby, which a forced promotion must exceed even without the archive.
+    private long successorEpoch;
+
     Promotion(SiteNode node) throws LogOperationException {
         this.node = node;
         log = node.standbyLog();
@@ -135,6 +138,7 @@ final class Promotion {
             var other = answer.getValue();
             if (!other.isStandby() && SiteWatch.supersedes(other, own)) {
                 successorTerm = other.state().term();
+                successorEpoch = other.epoch();
                 return answer.getKey();
             }
         }
@@ -235,6 +239,8 @@ final class Promotion {
                         MembershipText.format(site()),
                         "term",
                         Long.toString(term),
+                        "rival_epoch",
+                        Long.toString(successorEpoch),
                         "is_lossless",
                         Boolean.toString(isLossless),
                         "force",

@@ -3,12 +3,15 @@ package dev.mainstay.server.site;
 import com.google.common.hash.Hashing;
 import dev.mainstay.consensus.LogOperationException;
 import dev.mainstay.consensus.Membership;
+import dev.mainstay.server.archive.folder.ClaimCall;
 import dev.mainstay.server.archive.folder.EpochClaim;
 import dev.mainstay.server.archive.folder.EpochClaims;
 import dev.mainstay.server.archive.folder.EpochClaims.YieldTo;
 import dev.mainstay.server.group.Epoch;
 import dev.mainstay.server.group.Epochs;
 import java.io.IOException;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 
 /// The epoch of a promotion, which the most advanced node claims before it appends the
 /// [PromotionEntry].
@@ -17,47 +20,54 @@ import java.io.IOException;
 /// makes the claim when the archive is back.
 ///
 /// @param failure why the archive lacks the claim; empty if it has the claim or needs none
-record PromotionClaim(EpochClaim claim, String failure) {
+record PromotionClaim(EpochClaim claim, boolean isStored, String failure) {
 
     /// Begins the refusal of a promotion that has changed nothing.
     static final String TAKEN = "another cluster has taken over";
 
     static PromotionClaim make(
-            SiteNode node, Membership site, long term, boolean isPlanned, boolean isForced)
+            SiteNode node,
+            Membership site,
+            long term,
+            long rivalEpoch,
+            boolean isPlanned,
+            boolean isForced)
             throws LogOperationException {
         // A trial rehearses a promotion beside the real primary.
         boolean isTrial = node.config.archive().isTrial() && !isPlanned;
         var wanted =
                 new EpochClaim(
-                        Epochs.of(node.gateway.store()).number() + 1,
+                        Math.max(Epochs.of(node.gateway.store()).number(), rivalEpoch) + 1,
                         Epoch.Cause.PROMOTION,
                         isTrial ? 0 : holder(site),
                         term,
+                        node.cluster,
                         node.address());
         var unforced = isPlanned ? YieldTo.CLAIMS : YieldTo.ANY_SUCCESSOR;
-        var call =
-                isTrial
-                        ? null
-                        : node.callClaims(claims ->
-                                claims.claimNext(wanted, isForced ? YieldTo.NOBODY : unforced));
+        // If the archive can only be read, the epoch must still be above the claims there.
+        var next = new AtomicReference<>(wanted);
+        ClaimCall.Work<EpochClaim> work =
+                claims -> {
+                    var found = claims.findNext(wanted, isForced ? YieldTo.NOBODY : unforced);
+                    // The claim of an earlier attempt may have a lower term.
+                    next.set(found.with(found.number(), Math.max(term, found.rank())));
+                    return claims.create(found);
+                };
+        var call = isTrial ? null : node.callClaims(work);
+        if (call == null) {
+            return new PromotionClaim(wanted, false, "");
+        }
+        var failure = "";
         try {
-            var got = call == null ? wanted : call.await();
-            // The claim of an earlier attempt may have a lower term.
-            return new PromotionClaim(
-                    new EpochClaim(
-                            got.number(),
-                            got.cause(),
-                            got.holder(),
-                            Math.max(term, got.rank()),
-                            got.node()),
-                    "");
+            var _ = call.await();
         } catch (EpochClaims.TakenException e) {
             throw SiteNode.refusal(
-                    "%s: %s. This site stays a standby: see mainstay site follow. To fence that cluster instead: mainstay site promote --force"
-                            .formatted(TAKEN, e.getMessage()));
+                    "%s, so this site stays a standby: %s. To fence that cluster instead: mainstay site promote --force"
+                            .formatted(TAKEN, e.withAdvice()));
         } catch (IOException e) {
-            return new PromotionClaim(wanted, String.valueOf(e.getMessage()));
+            failure = String.valueOf(e.getMessage());
         }
+        return new PromotionClaim(Objects.requireNonNull(next.get()), failure.isEmpty(), failure);
     }
 
     /// Returns the same holder for all attempts of a site, because any one of them may get the

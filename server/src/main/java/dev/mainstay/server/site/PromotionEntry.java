@@ -48,6 +48,7 @@ record PromotionEntry(
         long cluster,
         Membership founders,
         EpochClaim claim,
+        boolean isClaimStored,
         boolean isLossless,
         CascadingReplicas replicas) {
 
@@ -70,6 +71,8 @@ record PromotionEntry(
                                         fence.id()));
         if (claim.holder() == 0) {
             epochs = epochs.withDatabase(random.nextLong() | 1);
+        } else if (isClaimStored) {
+            epochs = epochs.withClaimStored();
         }
         assert epochs.continues(Epochs.of(state), at.index()) : epochs + " at " + at;
         long idHigh = random.nextLong() | Long.MIN_VALUE;

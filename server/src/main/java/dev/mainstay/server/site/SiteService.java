@@ -155,8 +155,8 @@ public final class SiteService {
     private Map<String, String> requirePromoted() throws LogOperationException {
         if (gateway.isFenced()) {
             throw SiteNode.refusal(
-                    "this is a fenced primary, not a standby: see mainstay site follow, and"
-                            + " mainstay site resume");
+                    "this is a fenced primary, not a standby. After a takeover, ha.health says how"
+                            + " to go on. After a failed switchover: mainstay site resume");
         }
         return DONE;
     }
@@ -337,9 +337,17 @@ public final class SiteService {
                         node,
                         founders,
                         Long.parseLong(text(request, "term")),
+                        Long.parseLong(request.getOrDefault("rival_epoch", "0")),
                         isLossless,
                         isForced(request));
-        var entry = new PromotionEntry(node.cluster, founders, made.claim(), isLossless, replicas);
+        var entry =
+                new PromotionEntry(
+                        node.cluster,
+                        founders,
+                        made.claim(),
+                        made.isStored(),
+                        isLossless,
+                        replicas);
         log.promote(state -> entry.after(state, gateway.clock().micros()));
         return Map.of("unclaimed", made.failure());
     }

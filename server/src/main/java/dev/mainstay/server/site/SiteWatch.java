@@ -66,13 +66,16 @@ public final class SiteWatch {
             return false;
         }
         assert !(theirs.outranks(own) && own.outranks(theirs)) : theirs + " and " + own;
-        // The numbers say nothing of a trial, a node of release 0.4, or a rival without a claim.
-        boolean areNumbered =
-                other.database() == own.databaseId(other.cluster())
-                        && other.epoch() != own.number();
+        // The archive fences the rival of a claim's holder, so a rank must not fence the holder.
+        int order =
+                other.epoch() == own.number()
+                        ? Boolean.compare(other.holdsClaim(), own.holdsClaim())
+                        : Long.compare(other.epoch(), own.number());
+        // The epochs say nothing of a trial, a node of release 0.4, or two rivals without a claim.
+        boolean areOrdered = order != 0 && other.database() == own.databaseId(other.cluster());
         boolean isLater =
-                areNumbered
-                        ? other.epoch() > own.number()
+                areOrdered
+                        ? order > 0
                         : theirs.isNewerThan(own)
                                 || (!other.isStandby()
                                         && other.state().isLive()

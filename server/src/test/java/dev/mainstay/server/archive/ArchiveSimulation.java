@@ -316,7 +316,12 @@ final class ArchiveSimulation implements RecoveryProgress, AutoCloseable {
         var own = Epochs.of(next.store());
         var wanted =
                 new EpochClaim(
-                        own.number() + 1, Epoch.Cause.PROMOTION, world.clock().get(), 0, "n0:2");
+                        own.number() + 1,
+                        Epoch.Cause.PROMOTION,
+                        world.clock().get(),
+                        0,
+                        next.id(),
+                        "n0:2");
         try (var plain = ArchiveFiles.open("file://" + root, world.config().archive())) {
             var claim =
                     new EpochClaims(plain, next.id(), own)

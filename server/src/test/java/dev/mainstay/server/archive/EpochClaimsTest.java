@@ -10,6 +10,8 @@ import dev.mainstay.server.archive.folder.EpochClaim;
 import dev.mainstay.server.archive.folder.EpochClaims;
 import dev.mainstay.server.archive.folder.EpochClaims.TakenException;
 import dev.mainstay.server.archive.folder.EpochClaims.YieldTo;
+import dev.mainstay.server.archive.folder.FolderListing.IdleMark;
+import dev.mainstay.server.archive.folder.TimelineEpoch;
 import dev.mainstay.server.archive.folder.TimelineHistory;
 import dev.mainstay.server.archive.folder.TimelineTree;
 import dev.mainstay.server.archive.store.ArchiveFiles;
@@ -47,7 +49,7 @@ class EpochClaimsTest {
     }
 
     private static EpochClaim second(long holder) {
-        return new EpochClaim(2, Cause.PROMOTION, holder, 5, "db" + holder + ":7401");
+        return new EpochClaim(2, Cause.PROMOTION, holder, 5, 7, "db" + holder + ":7401");
     }
 
     private static Epochs holding(EpochClaim claim) {
@@ -137,6 +139,50 @@ class EpochClaimsTest {
         assertThatThrownBy(() -> promote(10, YieldTo.ANY_SUCCESSOR))
                 .hasMessageContaining("has gone on in epoch 3");
         assertThat(promote(10, YieldTo.NOBODY).number()).isEqualTo(4);
+    }
+
+    @Test
+    void aPromotionOfRelease04_thatItsPrimaryHasOutlived_wasADrill() throws IOException {
+        TimelineHistory.write(timeline, TimelineTree.read(files), null, "");
+        var drill = ArchiveFolder.create(files, 7, false, 1_000_000);
+        TimelineHistory.write(drill, TimelineTree.read(files), null, "11 2 40 0 3");
+        timeline.touch(new IdleMark(45, 2_000_000).name());
+        drill.touch(new IdleMark(50, 3_000_000).name());
+        assertThatThrownBy(() -> promote(10, YieldTo.ANY_SUCCESSOR))
+                .hasMessageContaining("has gone on in epoch 2");
+
+        timeline.touch(new IdleMark(45, 4_000_000).name());
+        assertThat(promote(10, YieldTo.ANY_SUCCESSOR).number()).isEqualTo(3);
+    }
+
+    @Test
+    void theClustersThatNoClaimStops_areNamed() throws IOException {
+        timeline.touch(new IdleMark(45, 1).name());
+        assertThat(claims(Epochs.NONE).describeUnfenced())
+                .singleElement()
+                .asString()
+                .contains("release 0.4");
+
+        new TimelineEpoch(7, 1, false).write(timeline);
+        assertThat(claims(Epochs.NONE).describeUnfenced()).isEmpty();
+        assertThat(claims(Epochs.NONE.withDatabase(8)).describeUnfenced())
+                .singleElement()
+                .asString()
+                .contains("a database of its own");
+
+        TimelineHistory.markLeft(timeline, 1);
+        assertThat(claims(Epochs.NONE).describeUnfenced())
+                .singleElement()
+                .asString()
+                .contains("has left");
+    }
+
+    @Test
+    void onlyAClusterWithTheHoldersId_isToldToFollow() throws IOException {
+        var claim = claims(Epochs.NONE).create(second(10));
+
+        assertThat(claim.adviceFor(7)).contains("site follow db10:7401");
+        assertThat(claim.adviceFor(8)).doesNotContain("site follow");
     }
 
     @Test

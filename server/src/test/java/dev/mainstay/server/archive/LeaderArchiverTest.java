@@ -137,8 +137,8 @@ class LeaderArchiverTest implements RecoveryProgress {
     void ofTwoSitesThatWerePromotedWithoutTheArchive_theFirstToReachItWins() throws IOException {
         try (var first = cluster.newStandby();
                 var second = cluster.newStandby()) {
-            first.promote(new EpochClaim(2, Epoch.Cause.PROMOTION, 10, 0, ""));
-            second.promote(new EpochClaim(2, Epoch.Cause.PROMOTION, 11, 0, ""));
+            first.promote(new EpochClaim(2, Epoch.Cause.PROMOTION, 10, 0, 7, ""));
+            second.promote(new EpochClaim(2, Epoch.Cause.PROMOTION, 11, 0, 7, ""));
             first.runLeader();
             second.runLeader();
 
@@ -153,7 +153,7 @@ class LeaderArchiverTest implements RecoveryProgress {
     void anEmptyCluster_underTheIdOfAnEarlierOne_isAnotherDatabase() throws IOException {
         var _ =
                 new EpochClaims(files, 7, Epochs.NONE)
-                        .create(new EpochClaim(2, Epoch.Cause.PROMOTION, 10, 0, ""));
+                        .create(new EpochClaim(2, Epoch.Cause.PROMOTION, 10, 0, 7, ""));
         try (var empty =
                 new SimulatedCluster(world, 7, false, world.newDirectory(), new ModelHistory())) {
             empty.elect();

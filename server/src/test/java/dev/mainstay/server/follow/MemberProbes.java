@@ -29,7 +29,8 @@ public final class MemberProbes {
                         Membership.NONE,
                         "",
                         cluster,
-                        1);
+                        1,
+                        false);
         return ServerServiceDefinition.builder(FollowProtocol.SERVICE)
                 .addMethod(
                         FollowProtocol.PROBE,

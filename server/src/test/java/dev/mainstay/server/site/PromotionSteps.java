@@ -26,7 +26,8 @@ public final class PromotionSteps {
             Store store, long cluster, Membership site, EpochClaim claim, long micros) {
         try (var view = store.openReadView()) {
             var replicas = new CascadingReplicas(cluster, () -> store);
-            return new PromotionEntry(cluster, site, claim, false, replicas).after(view, micros);
+            return new PromotionEntry(cluster, site, claim, false, false, replicas)
+                    .after(view, micros);
         }
     }
 }

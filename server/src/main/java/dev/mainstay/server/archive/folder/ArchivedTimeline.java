@@ -3,6 +3,7 @@ package dev.mainstay.server.archive.folder;
 import dev.mainstay.server.archive.folder.FolderListing.Gap;
 import dev.mainstay.server.archive.folder.FolderListing.IdleMark;
 import dev.mainstay.server.archive.folder.TimelineHistory.Parent;
+import dev.mainstay.server.archive.folder.TimelineHistory.Progress;
 import dev.mainstay.statemachine.mvcc.ClockJumps;
 import java.io.IOException;
 import java.util.Collections;
@@ -131,7 +132,7 @@ public record ArchivedTimeline(
     /// lost. Such a timeline may also be a restore of any timeline that had ended when it began.
     boolean mayShareDatabaseWith(ArchivedTimeline other) {
         return !Collections.disjoint(knownClusters(), other.knownClusters())
-                || (!history.isRecorded() && beganAfterEndOf(other));
+                || ReleasedTimelines.mayBeRestoreOf(this, other);
     }
 
     private List<Long> knownClusters() {
@@ -143,34 +144,21 @@ public record ArchivedTimeline(
 
     /// Returns whether `other` existed when this timeline began.
     public boolean beganAfter(ArchivedTimeline other) {
+        return progressAtStart(other) != null;
+    }
+
+    private @Nullable Progress progressAtStart(ArchivedTimeline other) {
         return history.isRecorded()
-                ? history.earlier().containsKey(other.name())
-                : folder.createdMicros() > other.folder.createdMicros()
-                        && !other.history.earlier().containsKey(name());
+                ? history.earlier().get(other.name())
+                : ReleasedTimelines.progressAtStart(this, other);
     }
 
-    /// Returns whether the cluster of `other` had stopped or given way when this timeline began.
-    boolean beganAfterEndOf(ArchivedTimeline other) {
-        return beganAfter(other) && !ranBeside(other);
-    }
-
-    /// Returns whether this timeline goes on where `other` ends, as far as positions can tell. That
-    /// is all that is known of a timeline that names no parent. The cluster's id alone would not
-    /// do, because an empty cluster may be given the id of an old one.
-    boolean goesOnFrom(ArchivedTimeline other) {
-        long end = other.lastLsn();
-        return hasClusterOf(other) && positions(LogPoint::lsn).allMatch(lsn -> lsn >= end);
-    }
-
-    /// Returns whether the cluster of an earlier timeline has run beside this one's, and has not
-    /// given way to it.
-    boolean ranBeside(ArchivedTimeline earlier) {
-        if (earlier.isFenced() && hasClusterOf(earlier)) {
-            return false;
-        }
-        var then = history.earlier().get(earlier.name());
+    /// Returns whether the cluster of `earlier` had stopped when this timeline began, or has given
+    /// way since.
+    boolean beganAfterEndOf(ArchivedTimeline earlier) {
+        var then = progressAtStart(earlier);
         if (then == null) {
-            return earlier.untilMicros() > folder.createdMicros();
+            return false;
         }
         // The last upload of a primary that has handed over may arrive late.
         var parent = parent();
@@ -179,8 +167,9 @@ public record ArchivedTimeline(
                         && parent.name().equals(earlier.name())
                         && earlier.lastLsn() <= parent.fork().lsn()
                         && earlier.untilMicros() <= parent.promotedMicros();
-        return !isLateUpload
-                && (earlier.lastIndex() > then.index()
-                        || earlier.untilMicros() > then.untilMicros());
+        return isLateUpload
+                || (earlier.isFenced() && hasClusterOf(earlier))
+                || (earlier.lastIndex() <= then.index()
+                        && earlier.untilMicros() <= then.untilMicros());
     }
 }

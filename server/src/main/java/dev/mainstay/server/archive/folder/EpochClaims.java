@@ -3,7 +3,9 @@ package dev.mainstay.server.archive.folder;
 import dev.mainstay.server.archive.store.ArchiveFiles;
 import dev.mainstay.server.group.Epochs;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -18,7 +20,7 @@ public record EpochClaims(ArchiveFiles files, long cluster, Epochs own) {
 
     /// Which successors of a cluster's own epoch keep the cluster from claiming the next.
     public enum YieldTo {
-        /// Also a timeline of a promotion that release 0.4 has made, without a claim.
+        /// Also a promotion that release 0.4 has made without a claim, unless it was a drill.
         ANY_SUCCESSOR,
         CLAIMS,
         NOBODY
@@ -28,9 +30,21 @@ public record EpochClaims(ArchiveFiles files, long cluster, Epochs own) {
     public static final class TakenException extends IOException {
         private static final long serialVersionUID = 1;
 
-        TakenException(String message) {
+        private final String advice;
+
+        TakenException(String message, String advice) {
             super(message);
+            this.advice = advice;
         }
+
+        /// Returns the message, and how the refused cluster goes on under its successor.
+        public String withAdvice() {
+            return getMessage() + ". " + advice;
+        }
+    }
+
+    private TakenException takenBy(EpochClaim claim) {
+        return new TakenException(claim.describe(), claim.adviceFor(cluster));
     }
 
     private String prefix() {
@@ -66,7 +80,7 @@ public record EpochClaims(ArchiveFiles files, long cluster, Epochs own) {
     public void requireNoSuccessor() throws IOException {
         var successor = successor();
         if (successor.isPresent()) {
-            throw new TakenException(successor.get().describe());
+            throw takenBy(successor.get());
         }
     }
 
@@ -86,6 +100,11 @@ public record EpochClaims(ArchiveFiles files, long cluster, Epochs own) {
     /// @param wanted has the lowest number and rank that will do
     /// @throws TakenException if there is a successor to yield to, or if a rival is faster
     public EpochClaim claimNext(EpochClaim wanted, YieldTo yieldTo) throws IOException {
+        return create(findNext(wanted, yieldTo));
+    }
+
+    /// Returns the claim that [#claimNext] would store, and writes nothing.
+    public EpochClaim findNext(EpochClaim wanted, YieldTo yieldTo) throws IOException {
         assert wanted.number() > own.number() && wanted.holder() != 0 : wanted + " after " + own;
         long number = wanted.number();
         long rank = wanted.rank();
@@ -100,39 +119,74 @@ public record EpochClaims(ArchiveFiles files, long cluster, Epochs own) {
         }
         if (highest != null
                 && highest.holder() == wanted.holder()
-                && highest.number() > own.number()) {
+                && highest.number() >= wanted.number()) {
             return highest;
         }
         if (highest != null && highest.supersedes(own) && yieldTo != YieldTo.NOBODY) {
-            throw new TakenException(highest.describe());
+            throw takenBy(highest);
         }
-        return create(
-                new EpochClaim(
-                        skipTimelines(number, yieldTo),
-                        wanted.cause(),
-                        wanted.holder(),
-                        rank,
-                        wanted.node()));
+        return wanted.with(skipTimelines(number, yieldTo), rank);
     }
 
     /// Returns the first number from `lowest` on that is above the epochs of the database's
     /// timelines.
     private long skipTimelines(long lowest, YieldTo yieldTo) throws IOException {
         long number = lowest;
+        var earlier = new ArrayList<ArchiveFolder>();
+        var later = new LinkedHashMap<ArchiveFolder, TimelineEpoch>();
         for (var timeline : requireTimelines()) {
-            var epoch = TimelineEpoch.readOrDerive(timeline);
-            if (epoch != null
-                    && epoch.database() == own.databaseId(cluster)
-                    && epoch.number() >= number) {
-                if (yieldTo == YieldTo.ANY_SUCCESSOR) {
-                    throw new TakenException(
-                            "the archive's timeline %s has gone on in epoch %d"
-                                    .formatted(timeline.name(), epoch.number()));
+            var epoch = ReleasedTimelines.epoch(timeline);
+            if (epoch != null && epoch.database() == own.databaseId(cluster)) {
+                number = Math.max(number, epoch.number() + 1);
+                if (epoch.number() < lowest) {
+                    earlier.add(timeline);
+                } else {
+                    later.put(timeline, epoch);
                 }
-                number = epoch.number() + 1;
+            }
+        }
+        for (var rival : later.entrySet()) {
+            if (yieldTo == YieldTo.ANY_SUCCESSOR
+                    && (rival.getValue().isClaimed()
+                            || !ReleasedTimelines.wasDrill(rival.getKey(), earlier))) {
+                var name = rival.getKey().name();
+                throw new TakenException(
+                        "the archive's timeline %s has gone on in epoch %d"
+                                .formatted(name, rival.getValue().number()),
+                        "To become its standby: mainstay site follow %s#%s"
+                                .formatted(files.url(), name));
             }
         }
         return number;
+    }
+
+    /// Returns a sentence for each cluster of the archive that may still run, and that this
+    /// database's claims do not stop.
+    public List<String> describeUnfenced() throws IOException {
+        var tree = TimelineTree.read(files);
+        var sentences = new ArrayList<String>();
+        for (var timeline :
+                tree.current(
+                        tree.written().stream().filter(one -> !one.folder().isTrial()).toList())) {
+            var reason = whyUnfenced(timeline);
+            if (!reason.isEmpty()) {
+                sentences.add(
+                        "The cluster of the timeline %s is not fenced, because it %s. If it is the old cluster, keep it stopped."
+                                .formatted(timeline.name(), reason));
+            }
+        }
+        return sentences;
+    }
+
+    private String whyUnfenced(ArchivedTimeline timeline) {
+        var epoch = timeline.history().epoch();
+        if (epoch == null) {
+            return "last ran release 0.4 or older";
+        }
+        if (epoch.database() != own.databaseId(cluster)) {
+            return "is a database of its own";
+        }
+        return timeline.describeLeaving().isEmpty() ? "" : "has left this archive";
     }
 
     /// Stores a claim, and throws a [TakenException] if its number has another holder.
@@ -140,7 +194,7 @@ public record EpochClaims(ArchiveFiles files, long cluster, Epochs own) {
         files.createText(name(claim.number()), claim.text());
         var stored = read(claim.number());
         if (stored.holder() != claim.holder()) {
-            throw new TakenException(stored.describe());
+            throw takenBy(stored);
         }
         return stored;
     }

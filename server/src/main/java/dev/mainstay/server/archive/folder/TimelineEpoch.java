@@ -1,6 +1,5 @@
 package dev.mainstay.server.archive.folder;
 
-import dev.mainstay.server.group.EpochSettings;
 import dev.mainstay.server.group.Epochs;
 import java.io.IOException;
 import java.util.Collection;
@@ -35,22 +34,6 @@ public record TimelineEpoch(long database, long number, boolean isClaimed) {
                                 Long.parseLong(name.group(1)),
                                 name.group(3) != null))
                 .orElse(null);
-    }
-
-    /// Returns a timeline's epoch, which for release 0.4 follows from its promotions; null if it is
-    /// not known.
-    static @Nullable TimelineEpoch readOrDerive(ArchiveFolder timeline) {
-        try {
-            var history = TimelineHistory.read(timeline);
-            return history.epoch() != null || !history.isRecorded() || timeline.isTrial()
-                    ? history.epoch()
-                    : of(
-                            EpochSettings.parsePromotions(TimelineHistory.promotions(timeline)),
-                            timeline.clusterId());
-        } catch (IOException _) {
-            // The timeline of another database may have another key or owner.
-            return null;
-        }
     }
 
     public void write(ArchiveFolder timeline) throws IOException {

@@ -84,7 +84,7 @@ public final class TimelineTree {
             return true;
         }
         var first = lineage(later).parts().getLast().timeline();
-        return first.goesOnFrom(earlier);
+        return ReleasedTimelines.goesOnFrom(first, earlier);
     }
 
     /// Returns whether the cluster of `later` has taken over from that of `earlier`.

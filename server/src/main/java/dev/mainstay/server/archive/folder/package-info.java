@@ -10,6 +10,7 @@
 ///   [TimelineTree] relates all of them. A [Lineage] joins a timeline to its ancestors, and its
 ///   [StoredSegment]s end at the forks.
 /// - [EpochClaims] say which cluster may write, and [TimelineEpoch] ties a timeline to them.
+/// - [ReleasedTimelines] derives what earlier releases did not record.
 /// - [ArchiveReader] reads the [FollowedTimeline] of a standby.
 @NullMarked
 package dev.mainstay.server.archive.folder;

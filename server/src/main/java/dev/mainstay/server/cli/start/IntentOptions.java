@@ -16,6 +16,7 @@ import dev.mainstay.server.group.Epochs;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -57,25 +58,19 @@ public final class IntentOptions {
             throws CommandFailure {
         check(access);
         return isReplacement
-                ? new Takeover(Cause.REPLACEMENT, YieldTo.NOBODY, url, access, node)
+                ? new Takeover(Cause.REPLACEMENT, url, access, node)
                 : NextEpoch.ofNewDatabase(isCopy ? Cause.COPY : Cause.RESTORE);
     }
 
     NextEpoch ofRecovery(ArchiveAccess access, String node) throws CommandFailure {
         check(access);
-        return isCopy || access.isTrial()
-                ? NextEpoch.ofNewDatabase(isCopy ? Cause.COPY : Cause.RECOVERY)
-                : new Takeover(
-                        Cause.RECOVERY,
-                        isReplacement ? YieldTo.NOBODY : YieldTo.ANY_SUCCESSOR,
-                        null,
-                        access,
-                        node);
+        return isReplacement
+                ? new Takeover(Cause.RECOVERY, null, access, node)
+                : NextEpoch.ofNewDatabase(isCopy ? Cause.COPY : Cause.RECOVERY);
     }
 
     /// Continues the state's database in its next epoch, which is claimed if there is an archive.
-    private record Takeover(
-            Cause cause, YieldTo yieldTo, @Nullable String url, ArchiveAccess access, String node)
+    private record Takeover(Cause cause, @Nullable String url, ArchiveAccess access, String node)
             implements NextEpoch {
 
         @Override
@@ -88,6 +83,7 @@ public final class IntentOptions {
                             cause,
                             new SecureRandom().nextLong() | 1,
                             next.rank(),
+                            0,
                             node);
             var claim = claim(url == null ? ArchiveFork.url(state) : url, parent, own, wanted);
             return own.withDatabase(own.databaseId(parent))
@@ -117,30 +113,37 @@ public final class IntentOptions {
                                         access,
                                         parent,
                                         own,
-                                        claims -> claims.claimNext(wanted, yieldTo))
+                                        claims -> claims.claimNext(wanted, YieldTo.NOBODY))
                                 .await();
-                Terminal.print(
-                        "Claimed epoch %d in %s, which fences the old cluster."
-                                .formatted(claim.number(), archive));
+                Terminal.print("Claimed epoch %d in %s.".formatted(claim.number(), archive));
+                explainEffect(
+                        new ClaimCall<>(
+                                archive, access, parent, own, EpochClaims::describeUnfenced));
                 return claim;
             } catch (EpochClaims.TakenException e) {
                 throw new IOException(
-                        "another cluster has taken over: %s. Nothing was changed. To read these data beside it, use --copy. To fence it, repeat the command with --replace"
+                        "another cluster has just taken over: %s. Nothing was changed. To fence it, repeat the command"
                                 .formatted(e.getMessage()),
                         e);
             } catch (IOException e) {
-                if (yieldTo == YieldTo.NOBODY) {
-                    // The state may be older than the claims, which would later fence the new
-                    // cluster.
-                    throw new IOException(
-                            "cannot claim an epoch: %s. If the archive is lost, leave out --replace"
-                                    .formatted(FileErrors.of(e)),
-                            e);
+                // The state may be older than the claims, which would later fence the new cluster.
+                throw new IOException(
+                        "cannot claim an epoch: %s. If the archive is lost or read-only, leave out --replace, and keep the old nodes stopped"
+                                .formatted(FileErrors.of(e)),
+                        e);
+            }
+        }
+
+        private static void explainEffect(ClaimCall<List<String>> call) {
+            try {
+                var unfenced = call.await();
+                unfenced.forEach(Terminal::print);
+                if (unfenced.isEmpty()) {
+                    Terminal.print("Old nodes that read this archive fence themselves.");
                 }
+            } catch (IOException e) {
                 Terminal.print(
-                        "The epoch is claimed when the archive is back (%s). Keep the old nodes stopped."
-                                .formatted(FileErrors.of(e)));
-                return wanted;
+                        "It is not known which clusters the claim fences: " + FileErrors.of(e));
             }
         }
     }
