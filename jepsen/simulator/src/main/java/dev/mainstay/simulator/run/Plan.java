@@ -58,7 +58,7 @@ record Plan(
                 Duration.ofNanos(pick(random, 20_000, 200_000, 1_000_000)),
                 hasSites ? List.of(TwoSites.NAME) : workloads(random.split()),
                 pick(random, 10, 20, 40),
-                hasSites ? siteFaults(random.split()) : faults(random.split(), tinyPercent > 0));
+                hasSites ? siteFaults(random.split()) : faults(random.split()));
     }
 
     @SafeVarargs
@@ -103,7 +103,7 @@ record Plan(
     }
 
     /// Each seed leaves out about half of the kinds, so that the others meet each other more often.
-    private static List<PlannedFault> faults(RandomGenerator random, boolean isTiny) {
+    private static List<PlannedFault> faults(RandomGenerator random) {
         var kinds = new ArrayList<>(List.of(FaultKind.KILL));
         for (var kind : FaultKind.values()) {
             kinds.addAll(Collections.nCopies(random.nextInt(2) * kind.weight(), kind));
@@ -123,8 +123,7 @@ record Plan(
                     !faults.isEmpty() && random.nextInt(3) == 0 && kind != FaultKind.REPLACE;
             int delay =
                     random.nextInt(overlaps ? faults.getLast().millis() : isBrisk ? 1_200 : 2_000);
-            int millis =
-                    isBrisk ? pick(random, 500, 1_500, 3_000) : longestMillis(random, kind, isTiny);
+            int millis = isBrisk ? pick(random, 500, 1_500, 3_000) : longestMillis(random, kind);
             faults.add(
                     new PlannedFault(
                             kind,
@@ -140,11 +139,10 @@ record Plan(
     }
 
     /// Some faults last about as long as an election, and some outlast the leases of locks.
-    /// Slowness does its harm only when it lasts. But tiny thresholds turn each commit into many
-    /// entries, for which the limit on waits cannot hold while every entry is slow.
-    private static int longestMillis(RandomGenerator random, FaultKind kind, boolean isTiny) {
+    /// Slowness does its harm only when it lasts.
+    private static int longestMillis(RandomGenerator random, FaultKind kind) {
         if (kind.isSlowness()) {
-            return isTiny ? 2_000 : 24_000;
+            return 24_000;
         }
         return pick(random, 300, 1_000, 2_000, 3_000, 6_000, 12_000, 12_000, 20_000);
     }
