@@ -64,9 +64,9 @@ record Assessment(
             avoided.add(member);
         }
         for (var delay : Delay.values()) {
-            // The entries of a bulk load take long on every member.
             if (delay.of(report) >= delay.noticeable
-                    && (delay != Delay.APPLY || survey.isWorse(member, delay, delay.noticeable))
+                    && (delay.countsOnAllMembers()
+                            || survey.isWorse(member, delay, delay.noticeable))
                     && (ages.hasLasted(LASTING, member, delay) || unreliable.contains(member))) {
                 problems.add(delay.describe(member, report));
             }

@@ -142,6 +142,8 @@ public final class ConditionMonitor implements MemberConditions, AutoCloseable {
                         .setLeading(local.gateway.leadingTerm() != 0)
                         .setCommitted(committed)
                         .setBusy(loop.isBusy())
+                        .setQueueMillis(loop.queueMillis())
+                        .setNetworkMillis(networkMillis())
                         .setDiskFull(local.log.isDiskFull())
                         .setLagMillis(lag.update(now, known, local.applied.getAsLong()));
         if (warningsDue.hasPassed()) {
@@ -150,6 +152,18 @@ public final class ConditionMonitor implements MemberConditions, AutoCloseable {
             checks.forEach(check -> next.addAllWarnings(check.get()));
         }
         measured = next.build();
+    }
+
+    /// Returns the extra time of a round trip to the last voter that a majority needs.
+    private long networkMillis() {
+        var voters = survey.servingVoters();
+        return watches.entrySet().stream()
+                .filter(watch -> voters.contains(watch.getKey().id()))
+                .mapToLong(watch -> watch.getValue().extraRoundTripMillis())
+                .sorted()
+                .limit(survey.voters().size() / 2)
+                .max()
+                .orElse(0);
     }
 
     /// Never waits, because the report matters most while the disk hangs.
@@ -212,7 +226,11 @@ public final class ConditionMonitor implements MemberConditions, AutoCloseable {
 
     @Override
     public boolean isSlow(MemberId member) {
-        return survey.noticeableDelay(member).isPresent();
+        // A somewhat slow network makes a bad leader, but costs no session its locks.
+        return survey.noticeableDelay(member)
+                .filter(delay -> delay != Delay.NETWORK)
+                .or(() -> survey.seriousDelay(member))
+                .isPresent();
     }
 
     @Override

@@ -9,7 +9,8 @@ enum Delay {
     LAG(2_000, 2_000),
     PAUSE(30, 50),
     /// A leader that applies slowly never lags, because its writers wait for it.
-    APPLY(100, 100);
+    APPLY(100, 100),
+    NETWORK(100, 600);
 
     /// From this value on, health names the member.
     final long noticeable;
@@ -22,11 +23,18 @@ enum Delay {
         this.serious = serious;
     }
 
+    /// Returns whether health names the delay although all members have it. A bulk load prolongs
+    /// entries and calls everywhere.
+    boolean countsOnAllMembers() {
+        return this != APPLY && this != NETWORK;
+    }
+
     long of(ConditionReport report) {
         return switch (this) {
             case SYNC -> report.getSyncMillis();
             case LAG -> report.getLagMillis();
             case APPLY -> report.getEntryMillis();
+            case NETWORK -> report.getNetworkMillis();
             case PAUSE -> report.getPausedPercent();
         };
     }
@@ -38,6 +46,8 @@ enum Delay {
                     case SYNC -> " needs " + seconds + " to sync its disk";
                     case LAG -> " is " + seconds + " behind in applying the log";
                     case APPLY -> " needs " + seconds + " to apply an entry of the log";
+                    case NETWORK ->
+                            " needs " + seconds + " longer than usual to reach the other members";
                     case PAUSE ->
                             " is paused or gets no processor " + of(report) + " % of the time";
                 };

@@ -4,6 +4,7 @@ import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 
 /// Notices that tasks wait long for the event loop, which other members cannot tell from a blocked
 /// gRPC port. For one thread, which asks several times a second.
@@ -17,17 +18,35 @@ final class EventLoopMeter {
     private Deadline due = Deadline.now();
     private Deadline busyUntil = Deadline.now();
 
+    /// Written by the virtual thread that follows each task.
+    private volatile long queueMillis;
+
     EventLoopMeter(Executor eventLoop) {
         this.eventLoop = eventLoop;
     }
 
     boolean isBusy() {
         if (task.isDone()) {
-            task = CompletableFuture.runAsync(() -> {}, eventLoop);
+            long began = System.nanoTime();
+            task =
+                    CompletableFuture.runAsync(
+                            () -> Thread.startVirtualThread(() -> recordWait(began)), eventLoop);
             due = Deadline.in(SLOW);
         } else if (due.hasPassed()) {
             busyUntil = Deadline.in(MEMORY);
         }
         return !busyUntil.hasPassed();
+    }
+
+    private void recordWait(long beganNanos) {
+        long fading = queueMillis * 9 / 10;
+        queueMillis =
+                Math.max(fading, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos));
+    }
+
+    /// Returns the longest recent wait for the event loop and then for a virtual thread, which is
+    /// the way of an answer from another member.
+    long queueMillis() {
+        return queueMillis;
     }
 }

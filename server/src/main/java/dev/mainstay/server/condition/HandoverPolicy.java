@@ -65,7 +65,11 @@ final class HandoverPolicy {
             return null;
         }
         var wait = patience.multipliedBy(1L << doublings);
-        boolean isSerious = unreachable.isPresent() || survey.seriousDelay(self).isPresent();
+        // A leader's network delays every lock and commit several times.
+        boolean isSerious =
+                unreachable.isPresent()
+                        || survey.seriousDelay(self).isPresent()
+                        || survey.isWorse(self, Delay.NETWORK, Delay.NETWORK.noticeable);
         boolean isOverdue = ages.hasLasted(wait.multipliedBy(MILD_FACTOR), "trouble", attempts);
         if (!isOverdue && !(isSerious && ages.hasLasted(wait, "serious trouble", attempts))) {
             return null;

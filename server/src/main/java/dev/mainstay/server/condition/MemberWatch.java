@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -51,6 +52,8 @@ final class MemberWatch implements AutoCloseable {
     private final Member member;
     private final Probes probes;
     private final List<Thread> threads = new ArrayList<>();
+
+    private final RoundTripMeter roundTrips = new RoundTripMeter();
 
     /// The reason for each port whose last new connection failed.
     private final Map<Port, String> failures = new ConcurrentHashMap<>();
@@ -105,7 +108,9 @@ final class MemberWatch implements AutoCloseable {
     private void poll() {
         answerDue = Deadline.in(ANSWER_TIME);
         try {
+            long began = System.nanoTime();
             receive(probes.poll(member));
+            roundTrips.add(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began));
             isPollFailing = false;
             reconnectDue = Deadline.in(RECONNECT_TIME);
         } catch (IOException | RuntimeException e) {
@@ -179,6 +184,10 @@ final class MemberWatch implements AutoCloseable {
     @Nullable ConditionReport report() {
         var last = received;
         return last == null || last.expiry.hasPassed() ? null : last.report;
+    }
+
+    long extraRoundTripMillis() {
+        return roundTrips.extraMillis();
     }
 
     /// @param isSelfBusy whether this node's event loop is busy

@@ -64,8 +64,13 @@ record Survey(List<MemberId> voters, Map<MemberId, ConditionReport> reports) {
     /// majority's. When all members are slow, none is worse.
     boolean isWorse(MemberId member, Delay delay, long threshold) {
         long value = delay.of(of(member));
-        // Between equally slow disks, a member that is outside the quorum lags by a few syncs.
-        long usual = delay == Delay.LAG ? ofMajority(Delay.SYNC).orElse(0L) : 0;
+        long usual =
+                switch (delay) {
+                    // Between equally slow disks, a member outside the quorum lags by a few syncs.
+                    case LAG -> ofMajority(Delay.SYNC).orElse(0L);
+                    case NETWORK -> of(member).getQueueMillis();
+                    case SYNC, PAUSE, APPLY -> 0;
+                };
         return value >= threshold
                 && ofMajority(delay)
                         .filter(others -> value >= FACTOR * Math.max(usual, others))

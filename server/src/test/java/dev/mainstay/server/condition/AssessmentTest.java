@@ -26,6 +26,19 @@ class AssessmentTest {
     }
 
     @Test
+    void aVoterBehindASlowNetwork_isNamedAndAvoided_unlessItsOwnThreadsAreTheCause() {
+        reports.of(N0).setNetworkMillis(300);
+        var found = after(5);
+        assertThat(found.problems())
+                .containsExactly("n0 needs 0.3 s longer than usual to reach the other members");
+        assertThat(found.avoided()).containsExactly(N0);
+        assertThat(found.unreliable()).isEmpty();
+
+        reports.of(N0).setQueueMillis(100);
+        assertThat(after(5)).isEqualTo(Assessment.NONE);
+    }
+
+    @Test
     void aVoterThatAppliesSlowly_isNamedWithoutLag_unlessAllDo() {
         reports.of(N0).setEntryMillis(300);
         assertThat(after(5).problems())

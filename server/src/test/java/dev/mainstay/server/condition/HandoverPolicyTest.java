@@ -34,6 +34,13 @@ class HandoverPolicyTest {
     }
 
     @Test
+    void aLeaderBehindASlowNetwork_handsOver() {
+        reports.of(N0).setNetworkMillis(150);
+
+        assertThat(successorsIn(3)).hasSize(1);
+    }
+
+    @Test
     void aSlowLeader_handsOverToTheBestVoter() {
         reports.of(N0).setSyncMillis(1_500);
         reports.of(N1).setLagMillis(400);

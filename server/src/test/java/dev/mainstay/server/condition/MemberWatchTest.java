@@ -8,6 +8,7 @@ import dev.mainstay.support.Await;
 import java.io.IOException;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /// What a node learns about a member whose connections fail in part.
@@ -49,6 +50,15 @@ class MemberWatchTest {
             isReplaced = true;
             throw new IllegalArgumentException("a failure that must not end the watch");
         }
+    }
+
+    @Test
+    void onlyALastingGrowthOfTheRoundTrip_counts() {
+        var meter = new RoundTripMeter();
+        LongStream.of(200, 200, 200, 900, 500).forEach(meter::add);
+        assertThat(meter.extraMillis()).isZero();
+        meter.add(600);
+        assertThat(meter.extraMillis()).isEqualTo(300);
     }
 
     @Test

@@ -117,7 +117,7 @@ public final class Injection {
             case CUT_IN -> impair(packet -> packet.to().equals(target.host), Fate.DROPPED, 0);
             case CUT_OUT -> impair(packet -> packet.from().equals(target.host), Fate.DROPPED, 0);
             case CUT_LINKS -> cutLinks();
-            case DELAY -> impair(this::touchesTarget, Fate.ARRIVES, chooseMillis(5, 150));
+            case DELAY -> impair(this::touchesTarget, Fate.ARRIVES, chooseMillis(5, 600));
             case LOSS ->
                     impair(
                             packet -> touchesTarget(packet) && random.nextInt(20) == 0,
