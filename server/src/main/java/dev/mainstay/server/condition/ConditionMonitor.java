@@ -234,6 +234,11 @@ public final class ConditionMonitor implements MemberConditions, AutoCloseable {
     }
 
     @Override
+    public boolean hasSlowNetwork(MemberId member) {
+        return survey.hasSlowNetwork(member);
+    }
+
+    @Override
     public boolean isSilent(MemberId member) {
         return measured.getServing() && !survey.reports().containsKey(member);
     }

@@ -69,7 +69,7 @@ final class HandoverPolicy {
         boolean isSerious =
                 unreachable.isPresent()
                         || survey.seriousDelay(self).isPresent()
-                        || survey.isWorse(self, Delay.NETWORK, Delay.NETWORK.noticeable);
+                        || survey.hasSlowNetwork(self);
         boolean isOverdue = ages.hasLasted(wait.multipliedBy(MILD_FACTOR), "trouble", attempts);
         if (!isOverdue && !(isSerious && ages.hasLasted(wait, "serious trouble", attempts))) {
             return null;

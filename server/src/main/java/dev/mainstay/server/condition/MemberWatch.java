@@ -23,7 +23,7 @@ final class MemberWatch implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(MemberWatch.class);
 
-    private static final Duration POLL_PAUSE = Duration.ofMillis(400);
+    private static final Duration PERIOD = Duration.ofMillis(400);
     private static final Duration CONNECT_PAUSE = Duration.ofSeconds(4);
     private static final Duration REPORT_VALIDITY = Duration.ofSeconds(2);
 
@@ -87,8 +87,9 @@ final class MemberWatch implements AutoCloseable {
                         .start(() -> {
                             try {
                                 while (true) {
+                                    var next = Deadline.in(PERIOD);
                                     runSafely(step);
-                                    Thread.sleep(POLL_PAUSE);
+                                    Thread.sleep(next.remaining());
                                 }
                             } catch (InterruptedException _) {
                                 Thread.currentThread().interrupt();

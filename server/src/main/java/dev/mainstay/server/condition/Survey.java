@@ -85,6 +85,10 @@ record Survey(List<MemberId> voters, Map<MemberId, ConditionReport> reports) {
                         .anyMatch(voter -> millis >= FACTOR * of(voter).getSyncMillis());
     }
 
+    boolean hasSlowNetwork(MemberId member) {
+        return isWorse(member, Delay.NETWORK, Delay.NETWORK.noticeable);
+    }
+
     Optional<Delay> noticeableDelay(MemberId member) {
         return Stream.of(Delay.values())
                 .filter(delay -> isWorse(member, delay, delay.noticeable))

@@ -43,6 +43,11 @@ public interface MemberConditions {
         return false;
     }
 
+    /// Returns whether the round trips of `member` have clearly grown, unlike those of a majority.
+    default boolean hasSlowNetwork(MemberId member) {
+        return false;
+    }
+
     /// Adds a check of this node, which runs every second and must not block. It returns warnings
     /// that `ha.health` shows on every member, each after this node's name.
     default void addCheck(Supplier<List<String>> warnings) {}

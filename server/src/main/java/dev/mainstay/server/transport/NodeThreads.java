@@ -151,6 +151,8 @@ public final class NodeThreads {
 
     public void close() {
         timer.shutdownNow();
-        var _ = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        // An interrupted job may still be starting a call. A loop that has ended would throw at
+        // that job, and so end a process that only changes its role.
+        var _ = loops.shutdownGracefully(2, 5, TimeUnit.SECONDS);
     }
 }

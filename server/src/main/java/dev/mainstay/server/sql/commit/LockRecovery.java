@@ -222,11 +222,14 @@ final class LockRecovery implements LockPeers {
         }
     }
 
+    /// A leader that has handed over for its slow network counts as failed. Its reclaim would take
+    /// six round trips, for which every writer would wait.
     private @Nullable MemberId failedLeader(long term) {
         var last = former;
         return last == null
                         || last.term < gateway.termBefore(term)
-                        || gateway.offer().isSwitchoverTo(term)
+                        || (gateway.offer().isSwitchoverTo(term)
+                                && !gateway.conditions().hasSlowNetwork(last.id))
                 ? null
                 : last.id;
     }
