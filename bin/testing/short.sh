@@ -6,6 +6,7 @@ short_tools() {
   case $1 in
     quick | modules) echo git cc ;;
     blackbox) echo postgres etcd haproxy pgbouncer check_postgres psycopg2 node chromium curl ;;
+    simulation) echo linux ;;
     torture) echo cc ;;
   esac
 }
@@ -83,7 +84,7 @@ short_blackbox() {
   return $rc
 }
 
-short_simulation() { check simulates_alike 9 10 11; }
+short_simulation() { ! can_run simulation linux || check simulates_alike 9 10 11; }
 
 # The torture suite with a seed of this commit, and one planted bug per commit.
 short_torture() {

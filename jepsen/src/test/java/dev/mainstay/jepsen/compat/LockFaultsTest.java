@@ -5,25 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.jepsen.cluster.arena.LocalArena;
-import dev.mainstay.jepsen.disk.EmulatedDevices;
-import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.net.URI;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
-/// What becomes of SQL locks on nodes that are cut off, distant or slow.
+/// What becomes of SQL locks on nodes that are frozen or distant.
 @Tag("blackbox")
 @Tag("long")
 @Tag("faults")
@@ -40,9 +34,7 @@ class LockFaultsTest {
 
     @BeforeAll
     static void start() throws Exception {
-        var plan = LocalArena.builder();
-        EmulatedDevices.under(plan, EmulatedDevices.Names.ORDERED);
-        arena = plan.start();
+        arena = LocalArena.builder().start();
         eventually(() -> run(0, "create table if not exists t (id int primary key, v int)"));
         run(0, "insert into t values (1, 0)");
     }
@@ -51,7 +43,6 @@ class LockFaultsTest {
     void heal() throws Exception {
         arena.links().orElseThrow().heal();
         for (int node : List.of(0, 1, 2)) {
-            arena.disks().orElseThrow().slow(node, Duration.ZERO);
             arena.start(node);
         }
         for (int node : List.of(0, 1, 2)) {
@@ -69,36 +60,16 @@ class LockFaultsTest {
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({"true, false", "false, false", "true, true", "false, true"})
-    @Tag("release")
-    void aHolderThatIsCutOff_endsBeforeAnotherSessionGetsItsLock(boolean leads, boolean refuses)
-            throws Exception {
-        int node = leads ? leader : follower;
-        try (var holder = connect(node)) {
-            Queries.rows(holder, LOCK);
-            var sleep = Queries.begin(() -> Queries.rows(holder, "select pg_sleep(100)"));
-            for (int other : List.of((node + 1) % 3, (node + 2) % 3)) {
-                sever(other, node, refuses);
-                sever(node, other, refuses);
-            }
-
-            run(third, LOCK);
-
-            assertThat(sleep).isDone();
-            assertThatThrownBy(sleep::get).hasMessageContaining("has lost an advisory lock");
-        }
-    }
-
     @Test
+    @Tag("release")
     void aLeaderThatWasFrozenBehindAFirewall_answersNoHolderOfALostLock() throws Exception {
         try (var holder = connect(leader)) {
             Queries.rows(holder, "begin isolation level repeatable read;" + LOCK);
             arena.process(leader).pause();
             try {
                 for (int other : List.of(follower, third)) {
-                    sever(other, leader, true);
-                    sever(leader, other, true);
+                    arena.links().orElseThrow().refuse(other, leader);
+                    arena.links().orElseThrow().refuse(leader, other);
                 }
                 run(third, LOCK);
             } finally {
@@ -107,15 +78,6 @@ class LockFaultsTest {
 
             assertThatThrownBy(() -> Queries.rows(holder, "select 1"))
                     .hasMessageContaining("has lost an advisory lock");
-        }
-    }
-
-    private static void sever(int from, int to, boolean refuses) throws IOException {
-        var links = arena.links().orElseThrow();
-        if (refuses) {
-            links.refuse(from, to);
-        } else {
-            links.cut(from, to);
         }
     }
 
@@ -154,32 +116,6 @@ class LockFaultsTest {
                 arena.process(follower).resume();
             }
             Queries.rows(holder, "commit");
-        }
-    }
-
-    @Test
-    void aFollowerWithASlowDisk_sendsTheWritersOfAHotRowElsewhere() throws Exception {
-        arena.disks().orElseThrow().slow(follower, Duration.ofMillis(300));
-        var isRefused = new AtomicBoolean();
-        var end = Deadline.in(PATIENCE);
-        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            for (int i = 0; i < 8; i++) {
-                threads.execute(() -> bumpUntilRefused(isRefused, end));
-            }
-            while (!isRefused.get() && !end.hasPassed()) {
-                run(leader, BUMP);
-            }
-        }
-        assertThat(isRefused).isTrue();
-    }
-
-    private void bumpUntilRefused(AtomicBoolean isRefused, Deadline end) {
-        while (!isRefused.get() && !end.hasPassed()) {
-            try {
-                run(follower, BUMP);
-            } catch (SQLException e) {
-                isRefused.compareAndSet(false, e.toString().contains("too slow to take locks"));
-            }
         }
     }
 

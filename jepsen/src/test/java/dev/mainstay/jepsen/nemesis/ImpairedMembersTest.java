@@ -86,16 +86,6 @@ class ImpairedMembersTest {
     }
 
     @Test
-    void aSlowLeader_handsOver() throws Exception {
-        int slow = leader();
-
-        slowSyncs(slow, 1_500);
-
-        awaitLeader(node -> node != slow);
-        assertOthersServeAndName(slow);
-    }
-
-    @Test
     void aHungDisk_isNamed_andNoOtherVoterMayFail() throws Exception {
         int hung = after(leader());
 

@@ -49,6 +49,8 @@ class RandomQueriesTest {
     }
 
     @Test
+    @Tag("long")
+    @Tag("release")
     void tinyThresholds_andAFollower_changeNoAnswer() throws IOException {
         run(true, 5, 2);
     }

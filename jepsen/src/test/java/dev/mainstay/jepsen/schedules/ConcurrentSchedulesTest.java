@@ -62,6 +62,8 @@ class ConcurrentSchedulesTest {
     }
 
     @Test
+    @Tag("long")
+    @Tag("release")
     void tinyThresholds_changeNoOutcome() throws IOException {
         search(mainstay(true), 101, 8);
     }
