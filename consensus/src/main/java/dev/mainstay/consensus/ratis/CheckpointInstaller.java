@@ -48,6 +48,9 @@ final class CheckpointInstaller implements AutoCloseable {
         /// Restarts Ratis' server in this process, from the adopted checkpoint. Blocks.
         void rebuild(String why);
 
+        /// Returns whether the member's log has an entry of another term at this position.
+        boolean contradicts(LogPosition position);
+
         void failed(String reason, Throwable cause);
     }
 
@@ -395,6 +398,12 @@ final class CheckpointInstaller implements AutoCloseable {
         private void adopt(InstallRequest asked, LogPosition position) throws IOException {
             takeOver(position);
             LOG.info("adopted a checkpoint that covers the log up to {}", position);
+            if (host.contradicts(position)) {
+                // Ratis would keep the uncommitted entries below the checkpoint, and as a leader
+                // replicate them. A restart lets LogStateCheck delete them.
+                host.rebuild("the checkpoint has replaced the end of its log");
+                return;
+            }
             asked.answer.complete(RatisTypes.termIndex(position));
             var _ =
                     timer.schedule(

@@ -523,6 +523,12 @@ public final class RatisLog implements ReplicatedLog {
         }
 
         @Override
+        public boolean contradicts(LogPosition position) {
+            var server = lifecycle.current();
+            return server != null && server.contradicts(position);
+        }
+
+        @Override
         public void rebuild(String why) {
             try {
                 lifecycle.restart(why, events, () -> groupCommit.abandon(Reason.NOT_LEADER));

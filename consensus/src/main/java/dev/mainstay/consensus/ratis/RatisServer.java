@@ -3,6 +3,7 @@ package dev.mainstay.consensus.ratis;
 import dev.mainstay.consensus.CannotStartException;
 import dev.mainstay.consensus.Identity;
 import dev.mainstay.consensus.LogIndex;
+import dev.mainstay.consensus.LogPosition;
 import dev.mainstay.consensus.LogSettings;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
@@ -99,6 +100,17 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
         this.division = division;
         this.vote = MetadataCopy.vote(plan.identity());
         this.firstEnd = lastIndex();
+    }
+
+    /// Returns whether the log has an entry of another term at this position.
+    boolean contradicts(LogPosition position) {
+        try {
+            var own = division().getRaftLog().getTermIndex(position.index().value());
+            return own != null && own.getTerm() != position.term();
+        } catch (IllegalStateException _) {
+            // The log is closed, and the next start checks it.
+            return false;
+        }
     }
 
     /// Returns the peers that Ratis starts with before it reads the log: the last applied

@@ -66,6 +66,11 @@ class CheckpointInstallerTest {
     private record NoHost() implements CheckpointInstaller.Host {
 
         @Override
+        public boolean contradicts(LogPosition position) {
+            return false;
+        }
+
+        @Override
         public void rebuild(String why) {
             throw new AssertionError(why);
         }

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -104,6 +105,37 @@ class InstallTest {
             away.stop();
             away.start();
             awaitSame(away, leader);
+        }
+    }
+
+    /// As a leader, the member would send those entries to its followers as committed ones.
+    @Test
+    void uncommittedEntriesThatReachBeyondTheCheckpoint_leaveTheLog() throws Exception {
+        try (var group = start()) {
+            var old = group.awaitLeader();
+            old.commit("early");
+            var away = group.followersOf(old).getLast();
+            var next = group.followersOf(old).getFirst();
+            awaitSame(away, old);
+            var log = Objects.requireNonNull(away.log().current()).division().getRaftLog();
+            var stale = log.get(away.machine().applied().index().value()).toBuilder();
+            for (int i = 0; i < 220; i++) {
+                log.appendEntry(stale.setIndex(log.getNextIndex()).build()).join();
+            }
+            away.stop();
+            old.log().transferLeadership(next.id(), LogFixtures.PATIENCE);
+            group.awaitLeaderOtherThan(old);
+            LogFixtures.commitKilobytes(next, 200);
+            next.log().checkpoint();
+            Await.until("purged", () -> LogFixtures.startIndex(next) > 3);
+
+            away.start();
+            awaitSame(away, next);
+            next.commit("later");
+            awaitSame(away, next);
+
+            assertThat(LogFixtures.startIndex(away))
+                    .isGreaterThan(away.machine().durable().index().value());
         }
     }
 
