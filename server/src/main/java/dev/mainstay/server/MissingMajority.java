@@ -1,6 +1,7 @@
 package dev.mainstay.server;
 
 import dev.mainstay.consensus.MemberStatus;
+import dev.mainstay.consensus.Membership;
 import dev.mainstay.consensus.Role;
 import dev.mainstay.server.gateway.Gateway;
 import java.time.Duration;
@@ -85,7 +86,9 @@ final class MissingMajority {
                                 Instant.now().minus(lasted).truncatedTo(ChronoUnit.SECONDS),
                                 lasted.toSeconds());
         var silent = silentVoters();
-        int voters = gateway.membership().voters().size();
+        var needed = neededVoters(gateway.membership(), silent);
+        silent.retainAll(needed);
+        int voters = needed.size();
         if (!silent.isEmpty() && silent.size() * 2 >= voters) {
             hasWarned = true;
             LOG.warn(
@@ -104,6 +107,16 @@ final class MissingMajority {
                     since,
                     silent.isEmpty() ? "" : " (all but " + String.join(", ", silent) + ")");
         }
+    }
+
+    /// During a change of members, an election also needs a majority of the previous voters.
+    /// Returns their names if that majority is missing, and else the names of the current voters.
+    static List<String> neededVoters(Membership membership, List<String> silent) {
+        var previous = membership.previous().stream().map(voter -> voter.id().name()).toList();
+        long missing = previous.stream().filter(silent::contains).count();
+        return missing > 0 && missing * 2 >= previous.size()
+                ? previous
+                : membership.voters().stream().map(voter -> voter.id().name()).toList();
     }
 
     private List<String> silentVoters() throws InterruptedException {

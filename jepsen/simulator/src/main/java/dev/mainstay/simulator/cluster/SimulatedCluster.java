@@ -143,6 +143,9 @@ public record SimulatedCluster(Network network, List<SimulatedNode> nodes) {
                             .anyMatch(member -> member.getId() == self);
                 });
         node.endOutage();
+        // The list shows the member during the joint configuration, which would not survive the
+        // loss of a second disk. The second of two commits comes after the final configuration.
+        execute("drop schema if exists joined", "create schema joined", "drop schema joined");
     }
 
     /// Reports members whose data differ. The cluster must be idle.
