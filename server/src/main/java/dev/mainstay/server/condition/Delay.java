@@ -5,7 +5,8 @@ import java.util.Locale;
 
 /// The ways in which a member can be slow, with the values from which each matters.
 enum Delay {
-    SYNC(100, 500),
+    /// A sync of 0.1 s counts on the slowest permitted clock too.
+    SYNC(80, 500),
     LAG(2_000, 2_000),
     PAUSE(30, 50),
     /// A leader that applies slowly never lags, because its writers wait for it.
