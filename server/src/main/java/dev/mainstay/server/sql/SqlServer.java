@@ -327,6 +327,11 @@ public final class SqlServer implements AutoCloseable {
 
     /// See [dev.mainstay.sql.txn.owner.LeaderLocks#prepareSwitchover].
     public Runnable holdBack() {
+        var self = gateway.status().self();
+        if (gateway.conditions().isSlow(self) || gateway.conditions().hasSlowNetwork(self)) {
+            // Its writers and its proof would take seconds, in which nobody else could write.
+            return transactions.locks().prepareSwitchover(Duration.ZERO);
+        }
         var release = transactions.locks().prepareSwitchover(HOLD_BACK);
         try {
             transactions.leaderSnapshots().prove();

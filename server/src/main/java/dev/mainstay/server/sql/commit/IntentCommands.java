@@ -23,6 +23,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -71,13 +72,26 @@ final class IntentCommands {
 
     /// See `ReplicatedStore.stageIntents`.
     Verdict stage(long txn, int part, List<Intent> intents, long bytes) {
-        while (part == 0 && unfolded().size() >= UNFOLDED_MAX) {
-            // The oldest transaction might take minutes.
-            foldNext(Comparator.comparingInt(IntentSet::parts));
+        BooleanSupplier mustFold = () -> part == 0 && unfolded().size() >= UNFOLDED_MAX;
+        while (true) {
+            awaitTurn();
+            try {
+                if (mustFold.getAsBoolean()) {
+                    // The oldest transaction might take minutes.
+                    foldNext(Comparator.comparingInt(IntentSet::parts));
+                }
+                // The transaction that has made room uses it in the same turn, before others can.
+                if (!mustFold.getAsBoolean()) {
+                    return propose(
+                            () ->
+                                    new StageIntents(
+                                            gateway.newId(), gateway.since(), txn, part, intents),
+                            bytes);
+                }
+            } finally {
+                turn.release();
+            }
         }
-        return propose(
-                () -> new StageIntents(gateway.newId(), gateway.since(), txn, part, intents),
-                bytes);
     }
 
     void discard(long txn) {
@@ -115,7 +129,12 @@ final class IntentCommands {
     private void foldAll() {
         try {
             while (isFoldDue()) {
-                foldNext(Comparator.comparingLong(IntentSet::revision));
+                awaitTurn();
+                try {
+                    foldNext(Comparator.comparingLong(IntentSet::revision));
+                } finally {
+                    turn.release();
+                }
             }
         } catch (SqlException | IllegalStateException e) {
             // No majority answers, the disk is full, or the node has closed its store.
@@ -133,7 +152,8 @@ final class IntentCommands {
         return gateway.store().intentSets().stream().filter(IntentSet::isCommitted).toList();
     }
 
-    /// Folds some intents of the transaction that is first in `order`.
+    /// Folds some intents of the transaction that is first in `order`. The caller has the turn, or
+    /// else all waiting sessions would choose the same transaction.
     private void foldNext(Comparator<IntentSet> order) {
         var first = unfolded().stream().min(order);
         if (first.isPresent()) {
@@ -146,20 +166,15 @@ final class IntentCommands {
     }
 
     private Verdict propose(Supplier<Command> command, long bytes) {
-        awaitTurn();
-        try {
-            pacing.accept(bytes);
-            long revision = gateway.since();
-            long began = System.nanoTime();
-            var outcome = new RetriedCommand(gateway, command.get(), timeout).await();
-            if (gateway.since() != revision) {
-                // Others are writing, and get the log to themselves for a while.
-                LockSupport.parkNanos(Math.min((System.nanoTime() - began) / 2, YIELD_NANOS_MAX));
-            }
-            return CommitVerdicts.ofPart(outcome);
-        } finally {
-            turn.release();
+        pacing.accept(bytes);
+        long revision = gateway.since();
+        long began = System.nanoTime();
+        var outcome = new RetriedCommand(gateway, command.get(), timeout).await();
+        if (gateway.since() != revision) {
+            // Others are writing, and get the log to themselves for a while.
+            LockSupport.parkNanos(Math.min((System.nanoTime() - began) / 2, YIELD_NANOS_MAX));
         }
+        return CommitVerdicts.ofPart(outcome);
     }
 
     private void awaitTurn() {
