@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /// Slows bulk work down to the speed at which the members apply and compact it. Thread-safe.
@@ -31,16 +32,20 @@ final class BulkPacing {
     private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long REPORT_MILLIS = 1_500;
 
+    /// Smaller commands are paced together, since each pacing may cost a round trip.
+    private static final long PACED_BYTES_MIN = 32 << 10;
+
     private final Gateway gateway;
     private final LeaderLink link;
     private final Duration timeout;
     private final BulkRevisions loads = new BulkRevisions();
+    private final AtomicLong unpacedBytes = new AtomicLong();
     private final Map<MemberId, MemberProgress> reports = new ConcurrentHashMap<>();
 
     /// The members to which a request for a report is on its way.
     private final Set<MemberId> asked = ConcurrentHashMap.newKeySet();
 
-    /// The index that this member had applied at the last [#await]. Volatile: written by all
+    /// The index that this member had applied at the last [#pace]. Volatile: written by all
     /// sessions that wait.
     private volatile long earlierIndex = -1;
 
@@ -58,6 +63,12 @@ final class BulkPacing {
 
     /// Waits until the members can take a command of this size. Obeys [Interrupts].
     void await(long bytes) {
+        if (unpacedBytes.addAndGet(bytes) >= PACED_BYTES_MIN) {
+            pace(unpacedBytes.getAndSet(0));
+        }
+    }
+
+    private void pace(long bytes) {
         long index = earlierIndex;
         earlierIndex = gateway.store().position().index();
         var lag = ClusterWait.of(WaitEvent.BULK_PACING, LAG_MAX);

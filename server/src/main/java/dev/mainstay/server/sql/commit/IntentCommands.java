@@ -40,7 +40,7 @@ final class IntentCommands {
     private static final int FOLD_KEYS = Thresholds.of(2_500, 10);
 
     /// What a fold counts for in the pacing.
-    private static final long FOLD_BYTES = 512 << 10;
+    private static final long FOLD_BYTES = FOLD_KEYS * 210L;
 
     /// A transaction begins to stage only while fewer transactions are unfolded, because each of
     /// them slows down reads.

@@ -14,7 +14,10 @@ import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.support.Await;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -22,11 +25,18 @@ class IntentCommandsTest {
     private static final Duration TIMEOUT = Duration.ofDays(1);
 
     private final FakeGateway gateway = new FakeGateway();
-    private final IntentCommands intents = new IntentCommands(gateway, _ -> {}, TIMEOUT);
+    private final AtomicInteger proposals = new AtomicInteger();
+    private volatile CompletableFuture<Void> pacing = CompletableFuture.completedFuture(null);
+    private final IntentCommands intents = new IntentCommands(gateway, _ -> pace(), TIMEOUT);
 
     @AfterEach
     void close() {
         gateway.close();
+    }
+
+    private void pace() {
+        proposals.incrementAndGet();
+        pacing.join();
     }
 
     private void stage(long txn, int part) {
@@ -58,6 +68,24 @@ class IntentCommandsTest {
         intents.runUpkeep(TimeUnit.MINUTES.toNanos(3));
 
         Await.until(() -> transactions().equals(List.of(3L)));
+    }
+
+    @Test
+    void sessionsThatWaitTogether_foldOnlyOnce() throws Exception {
+        LongStream.of(1, 2, 3, 4).forEach(txn -> commit(txn, 1));
+        proposals.set(0);
+        pacing = new CompletableFuture<>();
+        var first = Thread.ofPlatform().start(() -> stage(5, 0));
+        Await.until(() -> proposals.get() == 1);
+        var second = Thread.ofPlatform().start(() -> stage(6, 0));
+        Await.until(() -> second.getState() == Thread.State.TIMED_WAITING);
+
+        pacing.complete(null);
+        first.join();
+        second.join();
+
+        assertThat(transactions()).hasSize(5);
+        assertThat(proposals).hasValue(3);
     }
 
     @Test
