@@ -170,7 +170,7 @@ final class IntentCommands {
         long revision = gateway.since();
         long began = System.nanoTime();
         var outcome = new RetriedCommand(gateway, command.get(), timeout).await();
-        if (gateway.since() != revision) {
+        if (bytes >= BulkPacing.PACED_BYTES_MIN && gateway.since() != revision) {
             // Others are writing, and get the log to themselves for a while.
             LockSupport.parkNanos(Math.min((System.nanoTime() - began) / 2, YIELD_NANOS_MAX));
         }

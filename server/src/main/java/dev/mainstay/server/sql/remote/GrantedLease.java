@@ -21,6 +21,9 @@ final class GrantedLease {
     /// A node that is slow for fewer ticks is not evicted.
     private static final int SLOW_TICKS = 12;
 
+    /// A node that is silent for more ticks may be dead, and would keep a row until its lease ends.
+    private static final int SUSPECT_TICKS = 8;
+
     final TxnId id;
 
     private final RemoteSessionService.LocalLog members;
@@ -109,7 +112,14 @@ final class GrantedLease {
         }
     }
 
+    private synchronized boolean isSuspect() {
+        return silentTicks > SUSPECT_TICKS;
+    }
+
     private void check(LeaseRenewal node) {
+        if (isSuspect()) {
+            locks.letOthersPass();
+        }
         slowTicks = members.isSlow(node.member()) ? slowTicks + 1 : 0;
         if (!isConnected && isProbeDue() && members.seemsDead(node.member())) {
             var _ = end();

@@ -57,6 +57,13 @@ final class RemoteNodeLocks {
         return hasOwners() && service.locks().delaysOthers(owners(), isBehind);
     }
 
+    /// See [LeaderLocks#letOthersPass]. Any thread.
+    void letOthersPass() {
+        if (hasOwners()) {
+            service.locks().letOthersPass(owners());
+        }
+    }
+
     private List<LeaderLocks.Owner> owners() {
         return proxies.values().stream()
                 .map(ProxyLockOwner::owner)

@@ -1,9 +1,10 @@
 package dev.mainstay.sql.txn.lock;
 
+import java.util.Collection;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/// Finds out whether the owners of a slow node keep other nodes from rows or advisory locks.
+/// Protects the waiters of other nodes from the owners of a slow or silent node.
 public final class DelayedWaiters {
     private static final long TOLERATED_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -19,6 +20,21 @@ public final class DelayedWaiters {
         return table.read(() ->
                 table.waitingSessions.values().stream()
                         .anyMatch(waiter -> isDelayed(waiter, slow, isBehind)));
+    }
+
+    /// Lets all present waiters for a row go before these owners. Waiters for a row never block
+    /// each other, so no deadlock comes of it.
+    public static void letPass(LockTable table, Collection<LockTable.Owner> silent) {
+        table.change(() -> {
+            for (var owner : silent) {
+                var waiter = owner.waiting;
+                if (waiter != null
+                        && waiter.request.isRow()
+                        && waiter.queue.waiters.remove(waiter)) {
+                    waiter.queue.waiters.add(waiter);
+                }
+            }
+        });
     }
 
     private static boolean isDelayed(

@@ -164,6 +164,11 @@ public final class LeaderLocks {
         return DelayedWaiters.exist(table, slow, isBehind);
     }
 
+    /// See [DelayedWaiters#letPass].
+    public void letOthersPass(Collection<Owner> ofNode) {
+        DelayedWaiters.letPass(table, ofNode.stream().map(one -> one.owner).toList());
+    }
+
     private synchronized void forgetHistory() {
         if (newest.historyEnd.hasPassed()) {
             table.forgetHistory();
