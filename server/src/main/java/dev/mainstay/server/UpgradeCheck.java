@@ -14,6 +14,7 @@ import dev.mainstay.server.gateway.CascadingReplicas;
 import dev.mainstay.server.gateway.FormatGate;
 import dev.mainstay.server.gateway.StandbyAddresses;
 import dev.mainstay.server.group.StoreDirectory;
+import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.storage.StorageFailure;
 import java.io.IOException;
@@ -36,7 +37,8 @@ record UpgradeCheck(NodeConfig config, Identity identity) {
         try {
             // A killed node may have the format only in its log.
             if (FormatGate.isSupported(StateImage.setting(state, FormatGate.GROUP))
-                    || isLogged(FormatGate.text(FormatGate.OLDEST_FORMAT))) {
+                    || isLogged(FormatGate.text(FormatGate.OLDEST_FORMAT))
+                    || isLogged(FormatGate.text(Feature.NEWEST_FORMAT))) {
                 return;
             }
             try (var store = StateImage.openReadOnly(state)) {

@@ -7,17 +7,19 @@ package dev.mainstay.statemachine;
 /// A constant is deleted, with the code that waits for it, once every release that may run beside
 /// this build knows the feature. That holds for all of format 4.
 public enum Feature {
-    ;
+    /// A stored call of a function that release 0.4 lists, but cannot run.
+    NEW_FUNCTIONS(5, "a definition that calls pg_column_size or a cipher of pgcrypto"),
+
+    NEW_EXTENSIONS(5, "the extensions cube, earthdistance and tablefunc");
 
     /// The newest format that this build reads. A new feature takes this number until a build with
     /// it is released; the first feature after a release raises it.
-    public static final int NEWEST_FORMAT = 4;
+    public static final int NEWEST_FORMAT = 5;
 
     private final int format;
     private final String description;
 
     /// @param description the subject of the error "… cannot be used until the upgrade is finished"
-    @SuppressWarnings("UnusedMethod") // no feature needs format 5 yet
     Feature(int format, String description) {
         this.format = format;
         this.description = description;

@@ -24,7 +24,8 @@ import org.slf4j.LoggerFactory;
 /// would stop, or store and answer something else than the others.
 ///
 /// A leader raises a format below [#OLDEST_FORMAT] at once, and no data are written before that. It
-/// waits for no member, because a member that cannot read that format gets no entries.
+/// waits for no member, because a member that cannot read that format gets no entries. A new
+/// cluster begins with the newest format, so that its first statement can use every feature.
 ///
 /// For later formats, each member writes the newest format that it reads into a replicated setting
 /// of its own. The leader raises the group's format to the lowest of these, replicas without a vote
@@ -145,11 +146,11 @@ public final class FormatGate {
             boolean isNew = stored == null && (isFounder || gateway.since() == 1);
             write(
                     isNew ? FOUNDED : RAISED_FROM,
-                    Integer.toString(isNew ? OLDEST_FORMAT : current),
+                    Integer.toString(isNew ? Feature.NEWEST_FORMAT : current),
                     null);
             return;
         }
-        int next = current < OLDEST_FORMAT ? OLDEST_FORMAT : common(current, runningFormat);
+        int next = current < OLDEST_FORMAT ? first() : common(current, runningFormat);
         if (next > current) {
             LOG.info("the cluster uses format {} from now on", next);
             write(GROUP, text(next), stored == null ? new byte[0] : stored);
@@ -160,6 +161,11 @@ public final class FormatGate {
     public Duration pause() {
         return Duration.ofMillis(
                 known >= OLDEST_FORMAT || gateway.pullStatus() != null ? 1_000 : 20);
+    }
+
+    /// Returns the first format in which the cluster writes.
+    private int first() {
+        return Math.max(OLDEST_FORMAT, parse(setting(gateway.store(), FOUNDED)));
     }
 
     private boolean hasOrigin() {

@@ -70,6 +70,9 @@ public final class MemoryReplica implements ReplicatedStore {
 
     private static final int FOLD_KEYS = 1_000;
 
+    /// The test's thread writes it.
+    private volatile int format = Feature.NEWEST_FORMAT;
+
     private final ChangeFeed feed;
     private final Store store;
     private final AtomicLong ids;
@@ -177,7 +180,12 @@ public final class MemoryReplica implements ReplicatedStore {
 
     @Override
     public boolean allows(Feature feature) {
-        return true;
+        return feature.format() <= format;
+    }
+
+    /// Sets the group's format as this node sees it, as during an upgrade.
+    public void setFormat(int format) {
+        this.format = format;
     }
 
     /// By which way places in the locks of the leader are had, if not directly.
