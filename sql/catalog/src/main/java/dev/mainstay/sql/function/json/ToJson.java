@@ -55,7 +55,12 @@ final class ToJson {
             case Oids.JSON -> JsonReader.read((String) value);
             case Oids.HSTORE -> HstoreJson.jsonb((Hstore) value, false);
             case Oids.JSONB -> (Json) value;
-            default -> new Json.Text(ToJsonText.text(value, type, call));
+            default -> {
+                var cast = JsonCast.apply(value, type, call);
+                yield cast == null
+                        ? new Json.Text(ToJsonText.text(value, type, call))
+                        : JsonReader.read(cast);
+            }
         };
     }
 

@@ -80,7 +80,14 @@ final class ToJsonText {
             case Oids.JSON -> out.append((String) value);
             case Oids.HSTORE -> out.append(HstoreJson.text((Hstore) value, false));
             case Oids.JSONB -> JsonWriter.write(out, (Json) value);
-            default -> JsonWriter.quote(out, text(value, type, call));
+            default -> {
+                var cast = JsonCast.apply(value, type, call);
+                if (cast == null) {
+                    JsonWriter.quote(out, text(value, type, call));
+                } else {
+                    out.append(cast);
+                }
+            }
         }
     }
 
@@ -141,7 +148,8 @@ final class ToJsonText {
                         && !(value instanceof PgRecord)
                         && type.oid() != Oids.HSTORE
                         && type.oid() != Oids.JSON
-                        && type.oid() != Oids.JSONB;
+                        && type.oid() != Oids.JSONB
+                        && JsonCast.function(type, call) == 0;
         if (!isScalar) {
             throw SqlErrors.invalidParameter(
                     "key value must be scalar, not array, composite, or json");

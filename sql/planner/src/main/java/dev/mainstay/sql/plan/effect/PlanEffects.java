@@ -3,6 +3,7 @@ package dev.mainstay.sql.plan.effect;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.UserCast;
 import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.function.CollatedOperators;
 import dev.mainstay.sql.kind.RelationKind;
@@ -176,7 +177,12 @@ public final class PlanEffects {
     public void addType(int oid) {
         var type = catalog.type(oid);
         if (CatalogKeys.isUserDefined(oid)) {
-            add(type != null && type.kind() == TypeKind.ENUM ? Effect.READ : Effect.HIDDEN_READ);
+            // `to_json` calls the function of a cast to json.
+            boolean isPlain =
+                    type != null
+                            && type.kind() == TypeKind.ENUM
+                            && UserCast.find(catalog, oid, Oids.JSON) == null;
+            add(isPlain ? Effect.READ : Effect.HIDDEN_READ);
         } else if (type != null) {
             addIf(type.name().startsWith("reg") || type.name().startsWith("_reg"), Effect.LOOKUP);
             addIf(SEARCH_TYPES.contains(oid), Effect.LEAK);
