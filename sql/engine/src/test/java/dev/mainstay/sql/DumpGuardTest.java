@@ -121,12 +121,15 @@ class DumpGuardTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"15", "18"})
-    void anIndexWhoseRebuildFailed_isDumped_andItsRowsCanBeUpdated(String version) {
+    void anIndexThatAwaitsReindex_isDumped_andItsRowsCanBeUpdated(String version) {
         var function = "create or replace function f(text) returns text immutable return ";
         ask(function + "$1; create table t (s text, n int); insert into t values ('a'), ('A')");
         ask("create unique index kept on t (f(s)); alter table t add exclude (f(s) with =)");
         ask(function + "lower($1)");
+        new OldData(server).invalidateIndexes();
         assertThat(ask("update t set n = 1")).contains("UPDATE 2");
+        assertThat(ask("insert into t values ('a') on conflict (f(s)) do nothing"))
+                .contains("INSERT 0 0");
         var valid = "select count(*) from pg_index where indisvalid and indexrelid >= 16384";
         var client = new TextClient();
         try (var session = server.open(client)) {
@@ -151,6 +154,7 @@ class DumpGuardTest {
         ask(function + "$1; create table t (s text); insert into t values ('a'), ('A')");
         ask("create unique index kept on t (f(s))");
         ask(function + "lower($1)");
+        new OldData(server).invalidateIndexes();
         try (var dump = server.connect()) {
             assertThat(dump.ask("create unique index concurrently failed on t (lower(s))"))
                     .contains("23505");

@@ -6,6 +6,7 @@ import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogEditor;
 import dev.mainstay.sql.catalog.CatalogObject;
 import dev.mainstay.sql.catalog.CatalogStore;
+import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.SessionCatalog;
 import dev.mainstay.sql.change.SlotStore;
@@ -61,6 +62,25 @@ final class OldData {
                 }
             }
         });
+    }
+
+    /// Changes the descriptors of the columns with this name, and checks nothing that uses them.
+    void changeColumns(String name, UnaryOperator<Column> change) {
+        edit((editor, _) -> {
+            for (var table : editor.original().relations()) {
+                var column = table.column(name);
+                if (column != null) {
+                    var draft = new RelationDraft(table);
+                    draft.change(column, change);
+                    editor.put(draft.build());
+                }
+            }
+        });
+    }
+
+    /// Marks all indexes as release 0.4 does after a failed rebuild for a replaced function.
+    void invalidateIndexes() {
+        changeIndexes(index -> index.withIsValid(false).withAwaitsReindex(true));
     }
 
     /// Deletes the entry records of all indexes, which release 0.3 lacks.

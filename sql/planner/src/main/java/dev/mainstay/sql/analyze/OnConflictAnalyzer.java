@@ -138,7 +138,7 @@ final class OnConflictAnalyzer {
         for (var index : (stored == null ? relation : stored).indexes()) {
             if (index.isUnique()
                     && index.isReady()
-                    && (index.isValid() || isOfConstraint(relation, index))
+                    && (index.isValid() || index.awaitsReindex() || isOfConstraint(relation, index))
                     && hasCollations(scope, relation, index, infer.indexElems())
                     && plainColumns(scope, relation, index).equals(Set.copyOf(columns))) {
                 found.add(index.oid());

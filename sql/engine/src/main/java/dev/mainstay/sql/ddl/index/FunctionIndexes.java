@@ -13,12 +13,10 @@ import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.UserOperator;
 import dev.mainstay.sql.ddl.DdlRunner;
 import dev.mainstay.sql.ddl.DdlStatement;
-import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.query.Expr;
-import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.ArrayDeque;
@@ -60,7 +58,7 @@ public final class FunctionIndexes {
                 if (table.references().stream()
                         .anyMatch(
                                 use -> use.dependent() == index.oid() && isCallOf(use, changed))) {
-                    rebuildOrInvalidate(table(oid), index);
+                    rebuildOrWarn(table(oid), index);
                 }
             }
         }
@@ -85,7 +83,7 @@ public final class FunctionIndexes {
                 if (index.isValid()
                         && !meaning(index, table, before)
                                 .equals(meaning(index, table, ddl.view()))) {
-                    rebuildOrInvalidate(table(table.oid()), index);
+                    rebuildOrWarn(table(table.oid()), index);
                 }
             }
         }
@@ -109,10 +107,14 @@ public final class FunctionIndexes {
                         || table.namespace() == ddl.context.catalog().temporaryNamespace());
     }
 
-    private void rebuildOrInvalidate(Relation table, Index index) {
+    private void rebuildOrWarn(Relation table, Index index) {
         var failure = ddl.failedRebuilds.get(index.oid());
         if (failure != null) {
-            invalidate(table, index, failure);
+            // As in PostgreSQL the index stays valid, so ON CONFLICT and pg_dump still find it.
+            ddl.warn(
+                    SqlState.WARNING,
+                    "index \"%s\" keeps the old function's values until REINDEX succeeds: %s"
+                            .formatted(index.name(), failure));
             return;
         }
         try {
@@ -122,20 +124,6 @@ public final class FunctionIndexes {
         }
         ddl.notice(
                 "rebuilt index \"%s\", which calls the changed function".formatted(index.name()));
-    }
-
-    private void invalidate(Relation table, Index index, String failure) {
-        ddl.lock(table, TableLockMode.ACCESS_EXCLUSIVE);
-        // The leftover of a failed concurrent build does not become part of the schema.
-        boolean awaitsReindex = index.isValid() || index.awaitsReindex();
-        var invalid = index.withIsValid(false).withAwaitsReindex(awaitsReindex);
-        var draft = new RelationDraft(table);
-        draft.indexes.set(table.indexes().indexOf(index), invalid);
-        ddl.put(draft.build());
-        ddl.warn(
-                SqlState.WARNING,
-                "index \"%s\" calls the changed function, and is invalid until REINDEX succeeds: %s"
-                        .formatted(index.name(), failure));
     }
 
     private static boolean computesTheSame(Routine a, Routine b) {
