@@ -99,7 +99,8 @@ public final class Analyzer {
 
     /// Analyzes the stored definition of a view.
     public Query readView(Relation view) {
-        return StatementErrors.guardDepth(() -> collated(ViewExpander.open(analysis, view)));
+        return StatementErrors.guardDepth(
+                () -> collated(analysis.ofStoredText(), ViewExpander.open(analysis, view)));
     }
 
     /// Returns the numbers of the view's columns that UPDATE can set, or null if the view is not
@@ -160,6 +161,7 @@ public final class Analyzer {
     /// Analyzes a trigger's WHEN condition that is stored as SQL in the catalog.
     public Expr readTriggerCondition(String sql, Relation table) {
         return collated(
+                analysis.ofStoredText(),
                 table,
                 () ->
                         StoredExpressionAnalyzer.triggerCondition(
@@ -177,6 +179,7 @@ public final class Analyzer {
     public Query readPolicyCondition(String sql, Relation table) {
         return StatementErrors.guardDepth(() ->
                 collated(
+                        analysis.ofStoredText(),
                         StoredExpressionAnalyzer.policyCondition(
                                 analysis.ofStoredText(), table, Parser.parseExpression(sql))));
     }
@@ -220,6 +223,7 @@ public final class Analyzer {
             int type,
             int typmod) {
         return collated(
+                analysis.ofStoredText(),
                 relation,
                 () ->
                         StoredExpressionAnalyzer.expression(
@@ -229,6 +233,7 @@ public final class Analyzer {
     /// Analyzes the stored check of a domain. VALUE becomes an [Expr.CaseValue].
     public Expr readDomainCheck(String sql, int type, int typmod) {
         return collated(
+                analysis.ofStoredText(),
                 null,
                 () ->
                         CanonicalExpressions.strip(
@@ -292,33 +297,43 @@ public final class Analyzer {
     public @Nullable Expr defaultOf(Relation relation, Column column) {
         return StatementErrors.guardDepth(
                         () -> Optional.ofNullable(ColumnDefaults.of(analysis, relation, column)))
-                .map(value -> collated(relation, () -> value))
+                .map(value -> collated(analysis.ofStoredText(), relation, () -> value))
                 .orElse(null);
     }
 
     /// Returns the collation of an analyzed expression over a table, or 0 if it has none.
     public int collationOf(Expr expression, @Nullable Relation relation) {
-        return QueryCollations.ofTable(analysis, relation).derive(expression).usable();
+        return QueryCollations.ofTable(analysis.ofStoredText(), relation)
+                .derive(expression)
+                .usable();
     }
 
     /// Returns the collation of each target of an analyzed query; 0 for a target that has none.
     public List<Integer> collationsOf(Query query) {
         return new QueryCollations(analysis, query)
-                .bind().stream().map(DerivedCollation::usable).toList();
+                .bind().stream().map(DerivedCollation::determinate).toList();
     }
 
     private Query collated(Query query) {
+        return collated(analysis, query);
+    }
+
+    private Query collated(AnalysisState state, Query query) {
         if (new CollationUse(analysis).isIn(query)) {
-            var _ = new QueryCollations(analysis, query).bind();
+            var _ = new QueryCollations(state, query).bind();
         }
         return query;
     }
 
     private Expr collated(@Nullable Relation relation, Supplier<Expr> work) {
+        return collated(analysis, relation, work);
+    }
+
+    private Expr collated(AnalysisState state, @Nullable Relation relation, Supplier<Expr> work) {
         return StatementErrors.guardDepth(() -> {
             var value = work.get();
             boolean isUsed = new CollationUse(analysis).isIn(value, relation);
-            return isUsed ? QueryCollations.ofTable(analysis, relation).bind(value) : value;
+            return isUsed ? QueryCollations.ofTable(state, relation).bind(value) : value;
         });
     }
 }

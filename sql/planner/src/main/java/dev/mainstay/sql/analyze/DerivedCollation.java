@@ -13,7 +13,8 @@ import java.util.List;
 /// PostgreSQL: `assign_collations_context`.
 ///
 /// @param collation the oid; with CONFLICT the first of the two
-/// @param rival with CONFLICT the second collation, at `location`
+/// @param rival with CONFLICT the second collation, at `location`. Otherwise 0, or a collation that
+///   was merged because it sorts alike, but that has other rules for case
 /// @param fields the collations of the fields of an anonymous row, if they are known
 record DerivedCollation(
         int type,
@@ -52,7 +53,41 @@ record DerivedCollation(
 
     /// Returns the collation that a reference to this value has, from outside its query.
     DerivedCollation referenced(int referenceType, int at) {
-        return fields.isEmpty() ? implicit(referenceType, usable(), at) : withType(referenceType);
+        return fields.isEmpty()
+                ? implicit(referenceType, usable(), at).withRival(hasCtypeConflict() ? rival : 0)
+                : withType(referenceType);
+    }
+
+    private DerivedCollation withRival(int other) {
+        return new DerivedCollation(type, collation, strength, other, location, fields);
+    }
+
+    /// Returns whether the order is known, but case and character classes are not.
+    boolean hasCtypeConflict() {
+        return strength != Strength.CONFLICT && rival != 0;
+    }
+
+    /// Lets the first of the collations that sort alike decide about case.
+    DerivedCollation withFirstCtype() {
+        return hasCtypeConflict() ? withRival(0) : this;
+    }
+
+    /// Returns the collation for a column or a parameter, which may be put to any use; else 0.
+    int determinate() {
+        return hasCtypeConflict() ? 0 : usable();
+    }
+
+    /// Returns the collator for case and character classes.
+    ///
+    /// @param use what needs the collator, for the error
+    Collator ctype(CollationCatalog collations, String use) {
+        if (hasCtypeConflict()) {
+            if (strength == Strength.EXPLICIT) {
+                throw mismatch("explicit", rival, collations);
+            }
+            Collator.INDETERMINATE.checkDeterminate(use);
+        }
+        return collations.ctype(usable());
     }
 
     /// Combines the collations of two arguments. Throws 42P21 if both are explicit and differ.
@@ -63,13 +98,15 @@ record DerivedCollation(
         if (strength == Strength.NONE) {
             return fields.isEmpty() ? other : mergeFields(other, collations);
         }
-        if (other.collation == collation || strength == Strength.CONFLICT) {
+        if (strength == Strength.CONFLICT) {
             return this;
         }
-        if (collation != Collation.DEFAULT && areAlike(collation, other.collation, collations)) {
-            return this;
+        if (other.collation == collation || areAlike(collation, other.collation, collations)) {
+            return collation == Collation.DEFAULT && other.collation != collation
+                    ? other.absorb(this, collations)
+                    : absorb(other, collations);
         }
-        if (strength == Strength.EXPLICIT && !areAlike(collation, other.collation, collations)) {
+        if (strength == Strength.EXPLICIT) {
             throw mismatch("explicit", other.collation, collations).at(other.location);
         }
         if (collation == Collation.DEFAULT || other.collation == Collation.DEFAULT) {
@@ -77,6 +114,17 @@ record DerivedCollation(
         }
         return new DerivedCollation(
                 type, collation, Strength.CONFLICT, other.collation, other.location, List.of());
+    }
+
+    /// Merges a collation of the same strength and order. The implicit default yields to any other.
+    private DerivedCollation absorb(DerivedCollation other, CollationCatalog collations) {
+        if (rival != 0 || (strength == Strength.IMPLICIT && other.collation == Collation.DEFAULT)) {
+            return this;
+        }
+        boolean hasSameCase =
+                collation == other.collation
+                        || collations.ctype(collation).equals(collations.ctype(other.collation));
+        return withRival(hasSameCase ? other.rival : other.collation);
     }
 
     /// Combines two anonymous rows. A field that has another collation in each row has none, so
@@ -101,7 +149,8 @@ record DerivedCollation(
     }
 
     /// Returns whether two collations both sort by code points, as "C" and "POSIX" do. Unlike in
-    /// PostgreSQL they do not conflict, because views and programs of format 2 may mix them.
+    /// PostgreSQL their orders do not conflict, because views and programs of format 2 may mix
+    /// them.
     static boolean areAlike(int one, int other, CollationCatalog collations) {
         return one != 0
                 && other != 0

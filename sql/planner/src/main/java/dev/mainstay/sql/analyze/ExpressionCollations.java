@@ -14,6 +14,7 @@ import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Derives the collation of each node of one expression, and tells the operators and calls that
@@ -100,7 +101,7 @@ final class ExpressionCollations {
         for (var one : all) {
             merged = merged.merge(one, collations);
         }
-        return merged;
+        return level.resolve(merged);
     }
 
     private DerivedCollation result(
@@ -198,11 +199,24 @@ final class ExpressionCollations {
     private int operator(int operator, List<DerivedCollation> arguments) {
         var input = merge(arguments);
         if (CollatedOperators.usesCtype(operator)) {
-            return CollatedOperators.of(operator, collations.ctype(input.usable()));
+            int function = BuiltInOperators.get(CollatedOperators.plain(operator)).function();
+            return CollatedOperators.of(
+                    operator, ctype(input, Objects.requireNonNull(BuiltInProcedures.of(function))));
         }
         return CollatedOperators.of(
                 operator,
                 input.fields().isEmpty() ? collator(arguments, input) : input.collator(collations));
+    }
+
+    private Collator ctype(DerivedCollation input, Procedure function) {
+        var name = function.name();
+        return input.ctype(
+                collations,
+                name.contains("like") && !name.startsWith("regexp")
+                        ? "ILIKE"
+                        : function.argumentTypes().size() > 1
+                                ? "regular expression"
+                                : name + "() function");
     }
 
     private static boolean isUsers(int operator) {
@@ -226,7 +240,7 @@ final class ExpressionCollations {
             return marked(call, input, Collator.C);
         }
         if (builtIn != null && CollatedFunctions.usesCtype(builtIn)) {
-            var ctype = collations.ctype(input.usable());
+            var ctype = ctype(input, builtIn);
             return CollatedFunctions.depends(builtIn, ctype) ? marked(call, input, ctype) : call;
         }
         if (builtIn != null && !isExtreme && !CollatedFunctions.isListed(builtIn)) {
@@ -246,7 +260,7 @@ final class ExpressionCollations {
     /// aggregate or operator may instead call a built-in function, which has "C" unless the call is
     /// marked.
     private boolean mattersToUserCode(Expr call, DerivedCollation input, Collator collator) {
-        int own = input.usable();
+        int own = input.determinate();
         return (own != 0 && !collator.equals(collations.ofDatabase()))
                 || (own != 0 && !collations.ctype(own).equals(collations.ctype(Collation.DEFAULT)))
                 || (!(call instanceof Expr.FunctionCall) && !collator.isC());
@@ -266,7 +280,7 @@ final class ExpressionCollations {
                 argument -> {
                     var result =
                             isFirst[0]
-                                    ? new Expr.Collate(argument, input.usable(), collator, 0)
+                                    ? new Expr.Collate(argument, input.determinate(), collator, 0)
                                     : argument;
                     isFirst[0] = false;
                     return result;

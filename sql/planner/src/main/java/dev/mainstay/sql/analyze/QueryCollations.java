@@ -39,6 +39,9 @@ final class QueryCollations {
 
     private @Nullable List<DerivedCollation> results;
 
+    /// Whether the level comes from SQL in the catalog.
+    private final boolean isStored;
+
     QueryCollations(AnalysisState analysis, Query query) {
         this(analysis, query, null);
     }
@@ -49,6 +52,22 @@ final class QueryCollations {
         this.query = query;
         this.parent = parent;
         this.levels = parent == null ? new IdentityHashMap<>() : parent.levels;
+        isStored =
+                parent == null ? analysis.isStoredText() : parent.isStored || parent.isView(query);
+    }
+
+    private boolean isView(Query subquery) {
+        return query.range.stream()
+                .anyMatch(entry ->
+                        entry instanceof RangeEntry.Subquery view
+                                && view.view() != 0
+                                && view.query().equals(subquery));
+    }
+
+    /// Resolves a conflict about case in stored SQL. Release 0.4 accepted such views, checks and
+    /// indexes, and their values must not change.
+    DerivedCollation resolve(DerivedCollation derived) {
+        return isStored ? derived.withFirstCtype() : derived;
     }
 
     /// Returns the level of an expression in DDL or in a routine.
@@ -92,7 +111,7 @@ final class QueryCollations {
         query.viewChecks.replaceAll(this::bind);
         bindInference();
         results = columns;
-        query.collations = columns.stream().map(DerivedCollation::usable).toList();
+        query.collations = columns.stream().map(DerivedCollation::determinate).toList();
         return columns;
     }
 
@@ -207,7 +226,7 @@ final class QueryCollations {
             merged = merged.merge(value, collations);
             hasOwn |= collations.ofType(value.type()) != 0;
         }
-        return hasOwn || !merged.fields().isEmpty() ? merged.withType(type) : ofType(type);
+        return hasOwn || !merged.fields().isEmpty() ? resolve(merged).withType(type) : ofType(type);
     }
 
     DerivedCollation ofType(int type) {
