@@ -63,6 +63,18 @@ class CopyRowOptionsTest {
     }
 
     @Test
+    void anOmittedColumn_mustPassItsDomain_afterTheBeforeTriggers() {
+        client.copyData = new ByteArrayInputStream("1\n".getBytes(UTF_8))::read;
+        assertThat(ask("copy t (id) from stdin")).startsWith("! 23502 domain positive");
+        ask(
+                "create function fill() returns trigger language plpgsql as 'begin new.p = 1;"
+                    + " return new; end'");
+        ask("create trigger fill before insert on t for each row execute function fill()");
+        client.copyData = new ByteArrayInputStream("1\n".getBytes(UTF_8))::read;
+        assertThat(ask("copy t (id) from stdin")).isEqualTo("COPY 1");
+    }
+
+    @Test
     void onErrorIgnore_stillFailsOnABadLineOrADuplicateKey() {
         assertThat(copy("format csv, on_error ignore", "1,1\n")).startsWith("! 22P04");
         assertThat(copy("format csv, on_error ignore", "1,1,a\n1,1,a\n")).startsWith("! 23505");

@@ -128,7 +128,17 @@ public final class NewestCatalog {
                 old.indexes().stream()
                         .map(index -> isPlain(index) ? index : index.unusable(index.storage()))
                         .toList();
-        return with(table, old, old, old.storage(), old.columns(), indexes);
+        return with(table, old, old, old.storage(), columnsOfOldRows(table, old), indexes);
+    }
+
+    /// Returns the newest columns, with the types in which the old rows store them.
+    private static List<Column> columnsOfOldRows(Relation table, Relation old) {
+        return columns(table, old).stream()
+                .map(column ->
+                        column.number() > old.columns().size() || column.isVirtual()
+                                ? column
+                                : old.column(column.number()))
+                .toList();
     }
 
     /// Returns whether an index has no stored SQL, which might name objects that have been renamed

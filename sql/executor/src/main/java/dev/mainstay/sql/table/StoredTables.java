@@ -81,6 +81,7 @@ public final class StoredTables implements TableAccess {
 
     @Override
     public Rows scan(Plan.SeqScan plan, Execution execution) {
+        FixedSnapshotScans.checkColumns(plan.table(), plan.columns(), execution);
         var source = beginScan(plan.table(), null, execution);
         execution.transaction().dryRun.noteScan(false);
         var counts = numbers.counts(execution.transaction(), plan.table().oid());
@@ -90,6 +91,7 @@ public final class StoredTables implements TableAccess {
 
     @Override
     public Rows scan(Plan.IndexScan plan, Execution execution) {
+        FixedSnapshotScans.checkColumns(plan.table(), plan.columns(), execution);
         var dryRun = execution.transaction().dryRun;
         if (dryRun.isActive()) {
             dryRun.noteScan(
@@ -124,6 +126,7 @@ public final class StoredTables implements TableAccess {
         if (table.storage() == EtcdRows.STORAGE
                 || execution.transaction().dryRun.isRunning()
                 || PastTable.revision(table, execution.catalog()) != 0
+                || FixedSnapshotScans.readsOldStorage(table, execution.catalog())
                 || FixedSnapshotScans.showsOnlyOwnRows(table, execution.transaction())) {
             return false;
         }
@@ -263,7 +266,7 @@ public final class StoredTables implements TableAccess {
         if (plan.table().namespace() == BuiltInObjects.PG_CATALOG) {
             throw SqlException.unsupported("updating a system catalog within another statement");
         }
-        ReplicaIdentityChecks.check(plan, plan.table(), execution.env().catalog());
+        ReplicaIdentityChecks.check(plan, plan.table(), execution.env().catalog(), execution.env());
         // All writing steps of a statement share one queue of checks and triggers.
         var foreignKeys =
                 execution.shared(

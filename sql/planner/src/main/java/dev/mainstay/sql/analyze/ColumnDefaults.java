@@ -9,11 +9,13 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.IdentityKind;
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.OmittedColumns;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.Query.Target;
 import dev.mainstay.sql.query.RangeEntry;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Fills in column defaults where a statement says DEFAULT or omits a column. PostgreSQL does this
@@ -23,11 +25,10 @@ final class ColumnDefaults {
     private ColumnDefaults() {}
 
     /// Completes the target list of an INSERT or an UPDATE. Generated columns get no target, nor do
-    /// columns into which INSERT puts NULL by default.
+    /// columns into which INSERT puts NULL by default, unless a domain must check the NULL.
     static void complete(
             QueryScope scope, TargetTables.WriteTarget table, OverridingKind override) {
         var query = scope.query;
-        var relation = table.relation();
         boolean isInsert = query.command == Query.Command.INSERT;
         if (isInsert && table.view() != null) {
             checkComputedDefaults(table.view());
@@ -42,6 +43,14 @@ final class ColumnDefaults {
             }
             return;
         }
+        query.targets = completed(scope, table, override);
+    }
+
+    private static List<Target> completed(
+            QueryScope scope, TargetTables.WriteTarget table, OverridingKind override) {
+        var query = scope.query;
+        var relation = table.relation();
+        boolean isInsert = query.command == Query.Command.INSERT;
         var completed = new ArrayList<Target>();
         for (var column : relation.columns()) {
             if (column.isDropped()) {
@@ -69,8 +78,10 @@ final class ColumnDefaults {
                     isDefault
                             ? of(scope.analysis, table, column, isInsert)
                             : target == null ? null : target.expression();
-            if (isDefault && expression == null && !isInsert) {
-                expression = new Expr.Const(column.type(), column.typmod(), null, 0);
+            if (isDefault
+                    && expression == null
+                    && (!isInsert || OmittedColumns.hasDomain(column, scope.analysis.catalog))) {
+                expression = OmittedColumns.value(column, scope.analysis.catalog);
             }
             if (expression != null) {
                 completed.add(
@@ -80,7 +91,7 @@ final class ColumnDefaults {
                 fillValues(scope, table, column, target.expression(), isDefault);
             }
         }
-        query.targets = completed;
+        return completed;
     }
 
     /// Rejects a default on a computed column of a view, which has no table column to go to.
@@ -109,7 +120,7 @@ final class ColumnDefaults {
                 completed.add(
                         target.with(
                                 expression == null
-                                        ? new Expr.Const(column.type(), column.typmod(), null, 0)
+                                        ? OmittedColumns.value(column, analysis.catalog)
                                         : expression));
             } else {
                 completed.add(target);
@@ -211,7 +222,10 @@ final class ColumnDefaults {
         for (var row : values.rows()) {
             if (row.get(place) instanceof Expr.Default) {
                 if (filled == null && !isUnused) {
-                    filled = of(scope.analysis, table, column, true);
+                    filled =
+                            Objects.requireNonNullElse(
+                                    of(scope.analysis, table, column, true),
+                                    OmittedColumns.value(column, scope.analysis.catalog));
                 }
                 row.set(
                         place,

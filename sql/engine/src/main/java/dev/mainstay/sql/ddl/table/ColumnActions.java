@@ -127,6 +127,7 @@ final class ColumnActions {
         if (!column.isGenerated()) {
             throw state(column, "is not a generated column");
         }
+        PublishedExpressions.checkChange(ddl, table.before, column);
         new ColumnDdl(ddl, table.naming).generate(table.draft, column, action.def());
         if (!column.isVirtual()) {
             table.values.put(column.number(), new Expr.Const(column.type(), -1, null, 0));

@@ -9,7 +9,7 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.expression.Evaluators;
-import dev.mainstay.sql.kind.TypeKind;
+import dev.mainstay.sql.query.OmittedColumns;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.row.LargeValueSink;
@@ -183,15 +183,9 @@ public final class RowRewind implements AutoCloseable {
 
         private Evaluator defaultOf(Column column) {
             var value = execution.env().engine().tableRules().defaultOf(table, column.number());
-            if (value != null) {
-                return Evaluators.compile(value, execution);
-            }
-            return (_, _) -> {
-                if (execution.type(column.type()).kind() == TypeKind.DOMAIN) {
-                    execution.formats().names().checkDomain(column.type(), null);
-                }
-                return null;
-            };
+            return Evaluators.compile(
+                    value == null ? OmittedColumns.value(column, execution.catalog()) : value,
+                    execution);
         }
 
         /// @param values one for each of the target's columns
@@ -279,7 +273,8 @@ public final class RowRewind implements AutoCloseable {
         }
 
         private void checkReplicaIdentity(ResultTable part, Query.Command command) {
-            ReplicaIdentityChecks.check(part.writer.layout().table(), command, execution.catalog());
+            ReplicaIdentityChecks.check(
+                    part.writer.layout().table(), command, execution.catalog(), execution.env());
         }
 
         private void addMissing(byte[] encoded) {

@@ -5,8 +5,10 @@ import static java.util.Objects.requireNonNull;
 import dev.mainstay.sql.catalog.CatalogCodec;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.NewestCatalog;
+import dev.mainstay.sql.catalog.PastTable;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
@@ -20,6 +22,7 @@ import dev.mainstay.sql.txn.KeyCursor;
 import dev.mainstay.sql.txn.StoredValue;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.type.Oids;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /// What a scan under REPEATABLE READ or SERIALIZABLE must do about DDL that is newer than its
@@ -106,6 +109,54 @@ public final class FixedSnapshotScans {
         if (hasRows(seen, execution.transaction())) {
             throw rewritten(table);
         }
+    }
+
+    /// Returns whether a scan reads the storage that a rewrite or TRUNCATE has since replaced.
+    public static boolean readsOldStorage(Relation table, CatalogView catalog) {
+        var newest = catalog.ofWriters().relation(table.oid());
+        if (newest == null || newest.storage() == table.storage()) {
+            return false;
+        }
+        var seen = catalog.ofSnapshot().relation(table.oid());
+        return seen != null
+                && seen.storage() == table.storage()
+                && PastTable.revision(table, catalog) == 0;
+    }
+
+    /// Throws 40001 if a scan of replaced storage wants a column that the old rows cannot supply.
+    ///
+    /// @param columns attribute numbers; 0 is the whole row
+    public static void checkColumns(Relation table, int[] columns, Execution execution) {
+        var catalog = execution.catalog();
+        if (!readsOldStorage(table, catalog)) {
+            return;
+        }
+        var seen = requireNonNull(catalog.ofSnapshot().relation(table.oid()));
+        for (var column : requireNonNull(catalog.ofWriters().relation(table.oid())).columns()) {
+            if (Arrays.stream(columns).anyMatch(wanted -> wanted == 0 || wanted == column.number())
+                    && !canSupply(seen, column, catalog)
+                    && hasRows(seen, execution.transaction())) {
+                throw rewritten(table);
+            }
+        }
+    }
+
+    private static boolean canSupply(Relation seen, Column column, CatalogView catalog) {
+        if (column.isDropped() || column.isVirtual()) {
+            return true;
+        }
+        if (column.number() > seen.columns().size()) {
+            // The rewrite may have computed a value for each row.
+            return column.missing() != null
+                    || (column.defaultText() == null
+                            && !column.isNotNull()
+                            && catalog.baseOid(column.type()) == column.type());
+        }
+        // After these changes PostgreSQL shows the old values, and compares them by the new rules.
+        var old = seen.column(column.number());
+        return old.type() == column.type()
+                ? old.collation() == column.collation()
+                : !CastCatalog.isBinaryInPostgres(catalog, old.type(), column.type());
     }
 
     /// Returns the type as which PostgreSQL may store a type's values.

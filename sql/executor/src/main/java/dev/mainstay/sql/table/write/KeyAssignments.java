@@ -12,8 +12,8 @@ import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.kind.ForeignKeyAction;
 import dev.mainstay.sql.kind.IdentityKind;
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.OmittedColumns;
 import dev.mainstay.sql.table.write.ForeignKeyChecks.Reference;
-import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -92,8 +92,6 @@ final class KeyAssignments {
                 action == ForeignKeyAction.SET_DEFAULT
                         ? rules.defaultOf(reference.child(), target.number())
                         : null;
-        return byDefault != null
-                ? byDefault
-                : rules.assigned(new Expr.Const(Oids.UNKNOWN, -1, null, 0), target);
+        return byDefault != null ? byDefault : OmittedColumns.value(target, execution.catalog());
     }
 }

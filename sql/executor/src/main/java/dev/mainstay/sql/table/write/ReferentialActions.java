@@ -171,7 +171,8 @@ final class ReferentialActions {
             ReplicaIdentityChecks.check(
                     leaf.child(),
                     event == TriggerEvent.DELETE ? Query.Command.DELETE : Query.Command.UPDATE,
-                    execution.env().catalog());
+                    execution.env().catalog(),
+                    execution.env());
             var strength =
                     event == TriggerEvent.DELETE ? RowLockMode.UPDATE : RowLockMode.NO_KEY_UPDATE;
             visit(

@@ -8,6 +8,8 @@ import dev.mainstay.sql.catalog.PublicationMember;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.ReplicaIdentity;
 import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.function.Env;
+import dev.mainstay.sql.kind.DdlRules;
 import dev.mainstay.sql.kind.ReplicaIdentityKind;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Query;
@@ -23,7 +25,7 @@ public final class ReplicaIdentityChecks {
     private final List<Publication> publications;
     private final Set<Passed> passed = ConcurrentHashMap.newKeySet();
 
-    private record Passed(int table, long version, Action action) {}
+    private record Passed(int table, long version, Action action, DdlRules rules) {}
 
     private ReplicaIdentityChecks(CatalogView catalog) {
         publications = Publication.all(catalog);
@@ -32,17 +34,17 @@ public final class ReplicaIdentityChecks {
     /// Checks every command that a step may run, whether or not it finds a row.
     ///
     /// @param table the step's table, or a descendant that the step writes
-    public static void check(Plan.Modify step, Relation table, CatalogView catalog) {
-        check(table, step.command(), catalog);
+    public static void check(Plan.Modify step, Relation table, CatalogView catalog, Env env) {
+        check(table, step.command(), catalog, env);
         if (step.conflict() != null && step.conflict().isUpdate()) {
-            check(table, Query.Command.UPDATE, catalog);
+            check(table, Query.Command.UPDATE, catalog, env);
         }
         for (var when : step.steps()) {
-            check(table, when.command(), catalog);
+            check(table, when.command(), catalog, env);
         }
     }
 
-    public static void check(Relation table, Query.Command command, CatalogView catalog) {
+    public static void check(Relation table, Query.Command command, CatalogView catalog, Env env) {
         if ((command != Query.Command.UPDATE && command != Query.Command.DELETE)
                 || table.isPartitioned()) {
             return;
@@ -52,9 +54,10 @@ public final class ReplicaIdentityChecks {
             return;
         }
         var action = command == Query.Command.UPDATE ? Action.UPDATE : Action.DELETE;
-        var key = new Passed(table.oid(), table.version(), action);
+        var rules = env.session().backend().ddlRules();
+        var key = new Passed(table.oid(), table.version(), action, rules);
         if (!checks.passed.contains(key)) {
-            checks.checkAction(table, action, catalog);
+            checks.checkAction(table, action, rules, catalog);
             checks.passed.add(key);
         }
     }
@@ -69,7 +72,7 @@ public final class ReplicaIdentityChecks {
         return (ReplicaIdentityChecks) known;
     }
 
-    private void checkAction(Relation table, Action action, CatalogView catalog) {
+    private void checkAction(Relation table, Action action, DdlRules rules, CatalogView catalog) {
         var covering =
                 publications.stream()
                         .filter(one -> one.actions().contains(action) && one.covers(catalog, table))
@@ -101,6 +104,13 @@ public final class ReplicaIdentityChecks {
                     .withDetail(
                             "Column list used by the publication does not cover the replica"
                                     + " identity.");
+        }
+        if (!covering.isEmpty()
+                && isFull
+                && rules == DdlRules.V18
+                && table.columns().stream().anyMatch(one -> one.isVirtual() && !one.isDropped())) {
+            throw SqlErrors.invalidColumnReference(refusal)
+                    .withDetail("Replica identity must not contain unpublished generated columns.");
         }
         if (!covering.isEmpty() && identity.isEmpty() && !isFull) {
             throw SqlErrors.wrongState(

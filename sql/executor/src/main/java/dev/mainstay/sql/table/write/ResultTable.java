@@ -101,7 +101,7 @@ public final class ResultTable {
         writer = foreignKeys.childWriter(table, root.step == null);
         writer.violations.showRowsAs(root.writer.violations, columns);
         if (root.step != null) {
-            ReplicaIdentityChecks.check(root.step, table, execution.catalog());
+            ReplicaIdentityChecks.check(root.step, table, execution.catalog(), execution.env());
             if (writer.triggers != null) {
                 writer.triggers.setUpdated(root.step, columns);
             }
