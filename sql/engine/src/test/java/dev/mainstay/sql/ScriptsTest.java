@@ -10,10 +10,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs every file below `scripts/` in one session of an empty database, and compares the answers
 /// with those recorded from PostgreSQL 15. The build runs this class a second time with tiny
@@ -22,10 +24,11 @@ class ScriptsTest {
 
     static final Path RESOURCES = Path.of("src/test/resources/dev/mainstay/sql");
 
-    /// Returns the files below `folder` whose path contains the system property `script`.
+    /// Returns the files below `folder` whose path has a match of the system property `script`.
     static List<Path> selected(String folder) throws IOException {
+        var wanted = Pattern.compile(System.getProperty("script", ""));
         return Script.find(RESOURCES.resolve(folder)).stream()
-                .filter(file -> file.toString().contains(System.getProperty("script", "")))
+                .filter(file -> wanted.matcher(file.toString()).find())
                 .toList();
     }
 
@@ -40,7 +43,11 @@ class ScriptsTest {
     }
 
     private static void assertPlaysAsRecorded(Path file, boolean isRouted) throws IOException {
-        Supplier<Server> servers = isRouted ? MemoryServer::routed : MemoryServer::new;
+        assertPlaysAsRecorded(file, isRouted ? MemoryServer::routed : MemoryServer::new);
+    }
+
+    private static void assertPlaysAsRecorded(Path file, Supplier<Server> servers)
+            throws IOException {
         var script = Script.read(file);
         var difference = script.firstDifference(Player.testing(servers).play(script));
         if (difference.isPresent()) {
@@ -63,6 +70,42 @@ class ScriptsTest {
     @Tag("long")
     void answers_areTheSame_onLeaderAndFollower(Path file) throws IOException {
         assertPlaysAsRecordedOnOtherNode(file);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"dml/cached-plans", "dml/shared-plans", "routine/shared-plans"})
+    void statements_meetThePlansOfAnotherSession(String name) throws IOException {
+        var earlier = new EarlierSession();
+        assertPlaysAsRecorded(RESOURCES.resolve("scripts/" + name + ".txt"), () -> earlier.server);
+        assertThat(earlier.sharedPlans).isPositive();
+    }
+
+    @ParameterizedTest
+    @MethodSource("scripts")
+    @Tag("long")
+    void answers_areTheSame_afterAnotherSessionHasPlanned(Path file) throws IOException {
+        assertPlaysAsRecorded(file, () -> new EarlierSession().server);
+    }
+
+    @Test
+    void plans_areShared_ifOnlyTheirRunsOrEstimatesReadTheClock() {
+        var earlier = new EarlierSession();
+        try (var server = earlier.server;
+                var session = server.connect()) {
+            session.ask(
+                    "create table t (id int primary key, at timestamptz, known text); insert into t"
+                        + " select i, now() from generate_series(1, 9) i; analyze t");
+            for (var sql :
+                    List.of(
+                            "select known, 'now', time '12:00', date 'infinity' from t",
+                            "select count(*) from t a join t b using (id) where a.at > now() -"
+                                + " interval '1 day' group by b.known order by 1",
+                            "update t set at = now() where id = 1")) {
+                earlier.sharedPlans = 0;
+                assertThat(session.ask(sql)).doesNotContain("!");
+                assertThat(earlier.sharedPlans).as(sql).isPositive();
+            }
+        }
     }
 
     @Test

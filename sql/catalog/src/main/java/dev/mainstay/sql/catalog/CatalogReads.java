@@ -87,17 +87,27 @@ public final class CatalogReads {
 
     /// Runs work whose reads do not count, because it is repeated whenever the result is used.
     public static void unrecorded(Runnable work) {
+        var _ =
+                estimate(() -> {
+                    work.run();
+                    return true;
+                });
+    }
+
+    /// Computes a value whose reads do not count, because an outdated value costs only time.
+    public static <T extends @Nullable Object> T estimate(Supplier<T> work) {
         var outer = RECORDING.get();
         RECORDING.set(null);
         try {
-            work.run();
+            return work.get();
         } finally {
             RECORDING.set(outer);
         }
     }
 
-    /// Records that the running computation has evaluated a user's expression, which may give
-    /// another result the next time.
+    /// Records that the running computation may have another result for the next statement, or for
+    /// another session: it has read the clock or a setting, run a user's code, or sent a notice.
+    /// The code that does so calls this method.
     public static void noteUnrepeatable() {
         var reads = RECORDING.get();
         if (reads != null) {

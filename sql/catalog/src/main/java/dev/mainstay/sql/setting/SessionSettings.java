@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -452,7 +451,7 @@ public final class SessionSettings {
 
     /// The settings that every statement needs, parsed once.
     ///
-    /// @param planner the planner settings that the session has changed, as text
+    /// @param planner the planner settings that anybody has set for the session, as text
     /// @param texts like [#formats], but without the current time and without names
     public record Limits(
             long statementTimeoutMillis,
@@ -521,17 +520,8 @@ public final class SessionSettings {
     }
 
     private String planner() {
-        var text = new StringBuilder();
-        for (var own : List.of(state.session(), state.local())) {
-            for (var setting : new TreeMap<>(own).entrySet()) {
-                if (setting.getKey().startsWith("enable_")
-                        || setting.getKey().endsWith("_cost")
-                        || setting.getKey().equals("cursor_tuple_fraction")) {
-                    text.append(setting).append(' ');
-                }
-            }
-        }
-        return text.toString();
+        return PlanSettings.key(
+                List.of(session.systemValues(), defaults, state.session(), state.local()));
     }
 
     /// Returns the settings for text input and output. `nowMicros` is the start of the transaction.

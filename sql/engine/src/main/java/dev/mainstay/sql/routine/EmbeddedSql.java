@@ -12,6 +12,7 @@ public final class EmbeddedSql {
     private final String text;
     private final RawStmt statement;
     private @Nullable Object prepared;
+    private boolean isReusable = true;
     private Map<Integer, NamedTypes> shapes = Map.of();
 
     EmbeddedSql(String text, RawStmt statement) {
@@ -33,10 +34,16 @@ public final class EmbeddedSql {
         return prepared != null && RecordShapes.stillMatch(shapes, values) ? prepared : null;
     }
 
+    boolean isReusable() {
+        return isReusable;
+    }
+
     /// Caches the prepared statement.
     ///
     /// @param variables the variables with which it was analyzed
-    public void cache(Object made, @Nullable VariableResolver variables) {
+    /// @param isReusable whether a new analysis would give the same plan
+    public void cache(Object made, @Nullable VariableResolver variables, boolean isReusable) {
+        this.isReusable = isReusable;
         prepared = made;
         shapes = variables instanceof RecordShapes seen ? seen.used() : Map.of();
     }

@@ -2,6 +2,7 @@ package dev.mainstay.sql.routine;
 
 import dev.mainstay.sql.analyze.VariableResolver;
 import dev.mainstay.sql.ast.BlockStep.VariableConflict;
+import dev.mainstay.sql.catalog.CatalogReads;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
@@ -22,10 +23,10 @@ import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.parse.Parser;
 import dev.mainstay.sql.parse.TriggerFields;
 import dev.mainstay.sql.type.Formats;
+import dev.mainstay.sql.type.ObjectNames;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.Types;
-import dev.mainstay.sql.type.time.DateTimeKeywords;
 import dev.mainstay.statemachine.tuning.Thresholds;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -56,7 +57,8 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
     /// The bodies compiled at catalog epoch `epoch`.
     private final Map<BodyKey, Body> bodies = new HashMap<>();
 
-    private record BodyKey(Signature signature, boolean hasShape18) {}
+    /// @param formats the settings under which a body in SQL has read its literals
+    private record BodyKey(Signature signature, boolean hasShape18, Formats formats) {}
 
     private long epoch;
 
@@ -241,6 +243,8 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
     }
 
     private RoutineResults run(Procedure procedure, CallSite call, @Nullable Object[] arguments) {
+        // Even an IMMUTABLE function may read the session's state, and each role needs EXECUTE.
+        CatalogReads.noteUnrepeatable();
         var site = site(call);
         if (site == null) {
             var callee = environment.callee(procedure.oid());
@@ -315,15 +319,17 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
             bodies.clear();
             epoch = catalog().epoch();
         }
-        var key = new BodyKey(signature, catalog().hasShape18());
+        // As in PostgreSQL, a SQL function reads its literals anew for each calling statement, and
+        // PL/pgSQL once in a session.
+        var formats =
+                signature.routine().language().equals("sql")
+                        ? host.env().formats().withNowMicros(0).withNames(ObjectNames.NONE)
+                        : Formats.DEFAULT;
+        var key = new BodyKey(signature, catalog().hasShape18(), formats);
         var known = bodies.get(key);
-        if (known == null) {
+        if (known == null || (known instanceof SqlBody sql && !sql.isReusable())) {
             known = underOwnPath(catalog(), ofCaller, catalog -> translate(signature, catalog));
-            // A SQL function reads a literal such as 'now' anew for each calling statement.
-            if (!(known instanceof SqlBody
-                    && DateTimeKeywords.meansMoment(signature.routine().source()))) {
-                bodies.put(key, known);
-            }
+            bodies.put(key, known);
         }
         return known;
     }

@@ -4,6 +4,7 @@ import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.Expression.ColumnRef;
 import dev.mainstay.sql.ast.PreparableStmt.SelectStmt;
 import dev.mainstay.sql.ast.RawStmt;
+import dev.mainstay.sql.catalog.CatalogReads;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
@@ -44,6 +45,7 @@ final class RoutineExpression {
     private Map<Integer, NamedTypes> shapes = Map.of();
     private @Nullable EmbeddedSql command;
     private int type;
+    private boolean isReusable = true;
 
     /// The catalog's epoch and search path under which `expression` was analyzed.
     private long epoch;
@@ -141,6 +143,11 @@ final class RoutineExpression {
         return isPlain ? value : null;
     }
 
+    /// Returns whether a new analysis would give the same expression.
+    boolean isReusable() {
+        return isReusable;
+    }
+
     String text() {
         return text;
     }
@@ -223,7 +230,12 @@ final class RoutineExpression {
         if (plain != null) {
             var seen = new RecordShapes(names, frame.values, false);
             try {
-                expression = frame.analyzer(seen).analyzeInRoutine(plain, wanted, typmod);
+                var written = plain;
+                var reads = new CatalogReads(frame.catalog());
+                expression =
+                        reads.<@Nullable Expr>record(() ->
+                                frame.analyzer(seen).analyzeInRoutine(written, wanted, typmod));
+                isReusable = reads.isRepeatable();
             } catch (SqlException e) {
                 throw addContext(e);
             }

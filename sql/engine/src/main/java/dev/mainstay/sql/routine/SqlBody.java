@@ -110,6 +110,12 @@ record SqlBody(
         }
     }
 
+    /// Returns false if an analysis of the body holds a value of its own moment, such as `'now'`.
+    boolean isReusable() {
+        return (expression == null || expression.isReusable())
+                && statements.stream().allMatch(EmbeddedSql::isReusable);
+    }
+
     /// Evaluates the body as an expression. Returns false if it must run as a query.
     private boolean compute(
             RoutineHost host,

@@ -5,6 +5,7 @@ import dev.mainstay.sql.analyze.Analyzer;
 import dev.mainstay.sql.analyze.AnalyzerContext;
 import dev.mainstay.sql.analyze.Mutability;
 import dev.mainstay.sql.ast.PreparableStmt;
+import dev.mainstay.sql.catalog.CatalogReads;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.Shape18;
@@ -24,7 +25,6 @@ import dev.mainstay.sql.query.RangeEntry;
 import dev.mainstay.sql.query.TableUse;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Oids;
-import dev.mainstay.sql.type.time.DateTimeKeywords;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -329,8 +329,6 @@ public final class SqlFunctionInliner {
                         && !routine.isSecurityDefiner()
                         && routine.settings().isEmpty()
                         && !Shape18.isOfOtherShape(routine.returnType(), catalog)
-                        // A cached plan would keep the time of a literal such as 'now'.
-                        && !DateTimeKeywords.meansMoment(routine.source())
                         && routine.inputTypes().size() == call.arguments().size();
         return isPlain ? routine : null;
     }
@@ -359,8 +357,15 @@ public final class SqlFunctionInliner {
                     new Analyzer(
                             new AnalyzerContext(catalog, formats, inputs, variables)
                                     .withSchemas(named::add));
-            var result = body.statements().size() == 1 ? analysis.apply(body, analyzer) : null;
-            if (result == null || analyzer.parameterTypes().size() > inputs.size()) {
+            var reads = new CatalogReads(catalog);
+            var result =
+                    body.statements().size() == 1
+                            ? reads.<@Nullable T>record(() -> analysis.apply(body, analyzer))
+                            : null;
+            // A prepared statement would keep the time of a literal such as 'now'.
+            if (result == null
+                    || !reads.isRepeatable()
+                    || analyzer.parameterTypes().size() > inputs.size()) {
                 return null;
             }
             routines.add(routine.oid());

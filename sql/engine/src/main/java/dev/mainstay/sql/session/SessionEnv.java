@@ -1,5 +1,6 @@
 package dev.mainstay.sql.session;
 
+import dev.mainstay.sql.catalog.CatalogReads;
 import dev.mainstay.sql.catalog.CatalogSnapshot;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.error.Notice;
@@ -9,6 +10,7 @@ import dev.mainstay.sql.function.RoutineCalls;
 import dev.mainstay.sql.function.TriggerCalls;
 import dev.mainstay.sql.service.EngineServices;
 import dev.mainstay.sql.service.SessionServices;
+import dev.mainstay.sql.setting.PlanSettings;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.type.Formats;
 import java.util.SplittableRandom;
@@ -302,6 +304,9 @@ public final class SessionEnv implements Env {
 
     @Override
     public @Nullable String setting(String name) {
+        if (!PlanSettings.isTracked(name)) {
+            CatalogReads.noteUnrepeatable();
+        }
         return context.settingHooks.show(name);
     }
 
@@ -339,6 +344,7 @@ public final class SessionEnv implements Env {
 
     @Override
     public void sendNotice(Notice notice) {
+        CatalogReads.noteUnrepeatable();
         if (!isQuiet) {
             var where = notice.body().fields().where() == null ? context.calls.ofStatement() : null;
             context.sendNotice(

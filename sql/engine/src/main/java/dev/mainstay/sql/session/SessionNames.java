@@ -2,6 +2,7 @@ package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.analyze.RegTypeNames;
+import dev.mainstay.sql.catalog.CatalogReads;
 import dev.mainstay.sql.catalog.RoleKeys;
 import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.execute.expression.DomainGuard;
@@ -35,6 +36,11 @@ final class SessionNames implements ObjectNames {
     @Override
     public int typmod(String typeName) {
         return new RegTypeNames(env.catalog()).typmod(typeName);
+    }
+
+    @Override
+    public void noteClockRead() {
+        CatalogReads.noteUnrepeatable();
     }
 
     @Override

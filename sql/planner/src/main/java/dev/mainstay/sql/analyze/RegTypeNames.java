@@ -75,6 +75,11 @@ public final class RegTypeNames implements ObjectNames {
     }
 
     @Override
+    public void noteClockRead() {
+        CatalogReads.noteUnrepeatable();
+    }
+
+    @Override
     public void sendNotice(Notice notice) {
         session.sendNotice(notice);
     }

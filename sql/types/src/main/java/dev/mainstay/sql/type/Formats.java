@@ -35,6 +35,13 @@ public record Formats(
                 ObjectNames.NONE);
     }
 
+    /// Returns the start of the transaction for a value that depends on it. A plan that is being
+    /// made may come to hold that value, and so will not be cached.
+    public long readClock() {
+        names.noteClockRead();
+        return nowMicros;
+    }
+
     public enum DateStyle {
         ISO,
         SQL,

@@ -45,6 +45,9 @@ public interface ObjectNames {
         return null;
     }
 
+    /// See [Formats#readClock].
+    default void noteClockRead() {}
+
     /// Sends the client a warning about its input.
     default void sendNotice(Notice notice) {}
 }

@@ -35,6 +35,6 @@ final class TimeArguments {
     }
 
     static long now(CallSite call) {
-        return call.env().formats().nowMicros();
+        return call.env().formats().readClock();
     }
 }

@@ -10,7 +10,6 @@ import dev.mainstay.sql.policy.PolicyChoices;
 import dev.mainstay.sql.session.Engine.StatementContext;
 import dev.mainstay.sql.session.statement.StatementSource;
 import dev.mainstay.sql.type.Formats;
-import dev.mainstay.sql.type.time.DateTimeKeywords;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -64,7 +63,7 @@ public final class PlanCache {
 
     private static @Nullable PlanKey key(
             String text, int from, boolean isCursor, List<Integer> types, StatementContext work) {
-        if (text.length() > KEPT_LENGTH_MAX || DateTimeKeywords.meansMoment(text)) {
+        if (text.length() > KEPT_LENGTH_MAX) {
             return null;
         }
         return new PlanKey(

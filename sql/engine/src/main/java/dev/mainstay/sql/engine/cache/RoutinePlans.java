@@ -46,7 +46,6 @@ public final class RoutinePlans {
         // A plan that may analyze its statement again refers to this caller's variables.
         if (key != null
                 && planned.isReusable()
-                && planned.failure() == null
                 && planned.past() == null
                 && planned.partitionLocks() == null) {
             var entry = new Entry(planned, recorder.answers());

@@ -250,10 +250,9 @@ public record PlannedStatement(
         return dependencies.holdIn(catalog);
     }
 
-    /// Whether later statements with the same text may run this plan. They may not if reading a
-    /// literal has evaluated a domain's CHECK, which PostgreSQL does for each statement.
+    @Override
     public boolean isReusable() {
-        return dependencies.reads().isRepeatable();
+        return failure == null && dependencies.reads().isRepeatable();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.engine.prepare;
 
+import dev.mainstay.sql.catalog.CatalogReads;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.PastTable;
 import dev.mainstay.sql.catalog.Relation;
@@ -193,7 +194,9 @@ public final class SessionPlanContext implements PlanContext {
 
     @Override
     public Expr.@Nullable Const estimate(Expr expression) {
-        return ConstantFolding.estimate(expression, execution());
+        var shared = execution();
+        return CatalogReads.<Expr.@Nullable Const>estimate(
+                () -> ConstantFolding.estimate(expression, shared));
     }
 
     private Execution execution() {

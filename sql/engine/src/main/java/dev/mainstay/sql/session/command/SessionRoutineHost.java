@@ -121,8 +121,9 @@ final class SessionRoutineHost implements RoutineHost {
         var source = new StatementSource(command.text(), statement);
         var compiled = compiler.compile(source, bindings.types(), bindings.variables());
         var ready = new Ready(compiled.with(null), columns(compiled));
-        if (compiled.isPlanned()) {
-            command.cache(ready, bindings.variables());
+        var plan = compiled.prepared();
+        if (plan != null) {
+            command.cache(ready, bindings.variables(), plan.isReusable());
         }
         return ready;
     }

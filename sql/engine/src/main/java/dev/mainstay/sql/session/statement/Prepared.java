@@ -60,6 +60,12 @@ public interface Prepared {
         return true;
     }
 
+    /// Whether later statements with the same text may run this plan; see
+    /// `CatalogReads.noteUnrepeatable`.
+    default boolean isReusable() {
+        return true;
+    }
+
     /// Whether each run is planned again for its parameter values.
     default boolean usesCustomPlans(SessionSettings settings) {
         return false;

@@ -22,7 +22,7 @@ final class SqlValueEvaluators {
 
     static Evaluator compile(Expr.SqlValue value, ExpressionCompiler compiler) {
         var execution = compiler.execution;
-        Evaluator now = (_, _) -> execution.formats().nowMicros();
+        Evaluator now = (_, _) -> execution.formats().readClock();
         var evaluator =
                 switch (value.name()) {
                     case "current_date" -> time(execution, "timestamptz_date", Oids.DATE);
@@ -48,7 +48,7 @@ final class SqlValueEvaluators {
 
     private static Evaluator time(Execution execution, String source, int type) {
         return (_, _) -> {
-            var now = List.<@Nullable Object>of(execution.formats().nowMicros());
+            var now = List.<@Nullable Object>of(execution.formats().readClock());
             return call(execution, source, type, now, Oids.TIMESTAMPTZ);
         };
     }

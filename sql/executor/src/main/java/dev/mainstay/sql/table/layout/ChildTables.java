@@ -1,5 +1,6 @@
 package dev.mainstay.sql.table.layout;
 
+import dev.mainstay.sql.catalog.CatalogReads;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
@@ -66,8 +67,9 @@ public final class ChildTables {
         if (isOfCatalog && catalog.derived().get(name) instanceof Plan.RowRules known) {
             return known;
         }
-        var rules = execution.env().engine().tableRules().of(child);
-        if (isOfCatalog) {
+        var reads = new CatalogReads(catalog);
+        var rules = reads.record(() -> execution.env().engine().tableRules().of(child));
+        if (isOfCatalog && reads.isRepeatable()) {
             catalog.derived().put(name, rules);
         }
         return rules;

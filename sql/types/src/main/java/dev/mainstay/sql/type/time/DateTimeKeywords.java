@@ -1,8 +1,6 @@
 package dev.mainstay.sql.type.time;
 
 import java.util.HashMap;
-import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -10,9 +8,6 @@ import org.jspecify.annotations.Nullable;
 public final class DateTimeKeywords {
 
     private static final int LETTERS = 10;
-
-    /// Literals that mean a different time in each statement.
-    private static final List<String> MOMENTS = List.of("now", "today", "tomorrow", "yesterday");
 
     /// The role of a keyword.
     enum Role {
@@ -178,23 +173,6 @@ public final class DateTimeKeywords {
     public static Unit intervalUnit(String name) {
         var word = ofInterval(name);
         return word == null || word.role != Role.UNIT ? Unit.NONE : word.unit;
-    }
-
-    /// Whether SQL text may contain a literal such as `'now'`. A call of `now()` does not count.
-    public static boolean meansMoment(String text) {
-        if (text.indexOf('\'') < 0) {
-            return false;
-        }
-        var lower = text.toLowerCase(Locale.ROOT);
-        for (var word : MOMENTS) {
-            for (int at = lower.indexOf(word); at >= 0; at = lower.indexOf(word, at + 1)) {
-                int end = at + word.length();
-                if (end == lower.length() || lower.charAt(end) != '(') {
-                    return true;
-                }
-            }
-        }
-        return false;
     }
 
     static String cut(String word) {

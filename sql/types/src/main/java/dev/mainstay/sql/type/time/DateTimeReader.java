@@ -63,7 +63,8 @@ final class DateTimeReader {
         return reader;
     }
 
-    static DateTimeReader time(String text, Formats formats) {
+    /// @param keepsZone whether the caller uses the offset, which may depend on today's date
+    static DateTimeReader time(String text, Formats formats, boolean keepsZone) {
         var reader = new DateTimeReader(text, formats, true);
         reader.read();
         if (reader.parts.isTimeTooLate()) {
@@ -72,7 +73,7 @@ final class DateTimeReader {
         if ((reader.known & TIME) != TIME) {
             throw DateTimeParseError.format();
         }
-        reader.resolveZoneOfTime();
+        reader.resolveZoneOfTime(keepsZone);
         return reader;
     }
 
@@ -335,20 +336,25 @@ final class DateTimeReader {
         return found;
     }
 
+    private long localNow() {
+        return Timestamps.toLocal(formats.readClock(), formats.timeZone());
+    }
+
+    private int today() {
+        return Timestamps.toDate(localNow()) + Julian.EPOCH;
+    }
+
     private int moment(Unit moment) {
-        var zone = formats.timeZone();
-        long now = Timestamps.toLocal(formats.nowMicros(), zone);
-        int today = Timestamps.toDate(now) + Julian.EPOCH;
         switch (moment) {
             case NOW -> {
-                parts.date(today);
-                parts.time(Math.floorMod(now, Timestamps.DAY));
-                secondsWest = -Timestamps.span(zone, formats.nowMicros()).offset();
+                parts.date(today());
+                parts.time(Math.floorMod(localNow(), Timestamps.DAY));
+                secondsWest = -Timestamps.span(formats.timeZone(), formats.readClock()).offset();
                 return DATE | TIME | ZONE;
             }
-            case TODAY -> parts.date(today);
-            case TOMORROW -> parts.date(today + 1);
-            case YESTERDAY -> parts.date(today - 1);
+            case TODAY -> parts.date(today());
+            case TOMORROW -> parts.date(today() + 1);
+            case YESTERDAY -> parts.date(today() - 1);
             case ALL_BALLS -> {
                 parts.time(0);
                 secondsWest = 0;
@@ -365,8 +371,7 @@ final class DateTimeReader {
 
     private int momentOfDay(Unit moment) {
         if (moment == Unit.NOW) {
-            var local = Timestamps.toLocal(formats.nowMicros(), formats.timeZone());
-            parts.time(Math.floorMod(local, Timestamps.DAY));
+            parts.time(Math.floorMod(localNow(), Timestamps.DAY));
             return TIME;
         }
         if (moment == Unit.ALL_BALLS) {
@@ -393,7 +398,7 @@ final class DateTimeReader {
     }
 
     /// Resolves the zone of a time. A zone whose offset varies requires a date.
-    private void resolveZoneOfTime() {
+    private void resolveZoneOfTime(boolean keepsZone) {
         if (namedZone != null) {
             var span = namedZone.at(0);
             boolean isFixed = span.to() == Long.MAX_VALUE && span.from() == Long.MIN_VALUE;
@@ -405,8 +410,7 @@ final class DateTimeReader {
             }
         } else if (abbreviation != null || (known & ZONE) == 0) {
             if ((known & DATE) == 0) {
-                long now = Timestamps.toLocal(formats.nowMicros(), formats.timeZone());
-                parts.date(Timestamps.toDate(now) + Julian.EPOCH);
+                parts.date(keepsZone ? today() : Julian.EPOCH);
             } else if ((known & DATE) != DATE) {
                 throw DateTimeParseError.format();
             }

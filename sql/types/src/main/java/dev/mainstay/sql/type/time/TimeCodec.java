@@ -13,7 +13,7 @@ final class TimeCodec implements Codec {
     public Object parse(String text, int typmod, Formats formats) {
         try {
             return SecondsPrecision.time(
-                    DateTimeReader.time(text, formats).parts().timeOfDay(), typmod);
+                    DateTimeReader.time(text, formats, false).parts().timeOfDay(), typmod);
         } catch (DateTimeParseError e) {
             throw e.about(text, "time");
         }

@@ -17,7 +17,7 @@ final class TimeTzCodec implements Codec {
     @Override
     public Object parse(String text, int typmod, Formats formats) {
         try {
-            var reader = DateTimeReader.time(text, formats);
+            var reader = DateTimeReader.time(text, formats, true);
             long time = SecondsPrecision.time(reader.parts().timeOfDay(), typmod);
             return new TimeTz(time, reader.secondsWest());
         } catch (DateTimeParseError e) {

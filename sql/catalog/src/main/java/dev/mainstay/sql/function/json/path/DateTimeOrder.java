@@ -70,7 +70,7 @@ final class DateTimeOrder {
             return Timestamps.fromLocal(local, zone);
         }
         long today =
-                Timestamps.toDate(Timestamps.toLocal(formats.nowMicros(), zone)) * Timestamps.DAY;
+                Timestamps.toDate(Timestamps.toLocal(formats.readClock(), zone)) * Timestamps.DAY;
         int offset = zone.atLocal(Timestamps.unixSeconds(today + local)).offset();
         return new TimeTz(local, -offset);
     }
