@@ -68,7 +68,7 @@ class CopyRowOptionsTest {
         assertThat(ask("copy t (id) from stdin")).startsWith("! 23502 domain positive");
         ask(
                 "create function fill() returns trigger language plpgsql as 'begin new.p = 1;"
-                    + " return new; end'");
+                        + " return new; end'");
         ask("create trigger fill before insert on t for each row execute function fill()");
         client.copyData = new ByteArrayInputStream("1\n".getBytes(UTF_8))::read;
         assertThat(ask("copy t (id) from stdin")).isEqualTo("COPY 1");

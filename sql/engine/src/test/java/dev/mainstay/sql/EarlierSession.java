@@ -95,8 +95,13 @@ final class EarlierSession {
             settings.forEach(session.settings()::setDefaultUnchecked);
             session.query("begin; set lock_timeout = 1");
             session.context().beginStatement(true);
-            return (PlannedStatement)
-                    server.engine().prepare(source, types, variables, session.context().work());
+            try {
+                return (PlannedStatement)
+                        server.engine().prepare(source, types, variables, session.context().work());
+            } finally {
+                // Scripts read the number of rollbacks.
+                session.query("commit");
+            }
         } catch (SqlException | StackOverflowError _) {
             return null;
         }

@@ -94,12 +94,12 @@ class ScriptsTest {
                 var session = server.connect()) {
             session.ask(
                     "create table t (id int primary key, at timestamptz, known text); insert into t"
-                        + " select i, now() from generate_series(1, 9) i; analyze t");
+                            + " select i, now() from generate_series(1, 9) i; analyze t");
             for (var sql :
                     List.of(
                             "select known, 'now', time '12:00', date 'infinity' from t",
                             "select count(*) from t a join t b using (id) where a.at > now() -"
-                                + " interval '1 day' group by b.known order by 1",
+                                    + " interval '1 day' group by b.known order by 1",
                             "update t set at = now() where id = 1")) {
                 earlier.sharedPlans = 0;
                 assertThat(session.ask(sql)).doesNotContain("!");

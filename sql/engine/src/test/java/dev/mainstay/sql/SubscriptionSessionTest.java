@@ -135,7 +135,7 @@ class SubscriptionSessionTest {
     void setExpression_warnsIfSubscribersHoldTheColumn() {
         ask(
                 "alter table t add g int generated always as (k) stored; create publication a for"
-                    + " table t");
+                        + " table t");
         ask("create publication b for table t (k, g)");
         client.notices.clear();
         ask("alter table t alter g set expression as (k + 1)");
