@@ -166,6 +166,10 @@ class MoveInTest {
                         CREATE TABLE cards (id int PRIMARY KEY,
                             hash bytea DEFAULT digest('', 'md5'),
                             pin bytea DEFAULT pgp_sym_encrypt('', ''));
+                        CREATE FUNCTION plain() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN
+                            new.body := to_ascii(new.body) || seg_size('1'); -- pg_ls_dir('.')
+                            EXECUTE 'SELECT pg_read_file($1)' USING 'a'; RETURN new; END$$;
+                        CREATE EXTENSION earthdistance CASCADE; CREATE EXTENSION tablefunc;
                         CREATE POLICY small ON cards USING (xml_is_well_formed_content(id::text));
                         CREATE VIEW of_parts AS TABLE parts;
                         CREATE TABLE docs (id int PRIMARY KEY, tags text[], shapes polygon[],
@@ -189,7 +193,9 @@ class MoveInTest {
                 .contains(
                         "error: extension seg: ",
                         "table public.parts, view public.of_parts",
-                        "calls pgp_sym_encrypt()",
+                        "warning: function public.plain(): calls to_ascii()",
+                        "calls seg_size()",
+                        "calls pg_read_file()",
                         "warning: policy small on table public.cards: calls ",
                         "error: index public.by_tag: ",
                         "error: column public.docs.shapes: ",
@@ -199,7 +205,14 @@ class MoveInTest {
                         "error: table public.by_mood: is a hash partition by an enum",
                         "error: table public.by_list: is a hash partition by an enum",
                         "calls xml_is_well_formed()")
-                .doesNotContain("secret", "SCRAM", "digest()");
+                .doesNotContain(
+                        "secret",
+                        "SCRAM",
+                        "digest()",
+                        "pgp_sym_encrypt",
+                        "pg_ls_dir",
+                        "earthdistance",
+                        "tablefunc");
         assertThat(query(cluster.sqlPort(0), "postgres", objects)).isEqualTo(before);
         assertThat(move.onSource(LEFT_ON_SOURCE)).isEmpty();
     }

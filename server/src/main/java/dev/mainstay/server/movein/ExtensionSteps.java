@@ -26,7 +26,9 @@ final class ExtensionSteps {
         for (var step : dumped) {
             boolean isExtension = step.kind().equals("EXTENSION");
             steps.add(
-                    isExtension && !Extensions.isBuiltIn(step.name())
+                    isExtension
+                                    && !Extensions.isBuiltIn(step.name())
+                                    && !Extensions.BUNDLED.containsKey(step.name())
                             ? withVersion(source, step)
                             : step);
             end = isExtension ? steps.size() : end;

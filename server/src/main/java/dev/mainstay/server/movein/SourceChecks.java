@@ -1,8 +1,5 @@
 package dev.mainstay.server.movein;
 
-import dev.mainstay.sql.function.BuiltInProcedures;
-import dev.mainstay.sql.function.Procedure;
-import dev.mainstay.sql.kind.RoutineKind;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -12,30 +9,6 @@ import java.util.stream.Collectors;
 final class SourceChecks {
     /// One slot carries the changes, and one more is needed while a table is copied.
     private static final int SLOTS_NEEDED = 2;
-
-    /// The functions in the parsed expressions of the user's objects. A function of an extension
-    /// comes with its name, because it has another oid in each database.
-    private static final String CALLS =
-            """
-            SELECT DISTINCT pg_describe_object(catalog, oid, 0), called[1],
-                (SELECT proname FROM pg_proc p
-                        JOIN pg_depend ON (classid, objid) = (p.tableoid, p.oid)
-                    WHERE p.oid = called[1]::oid AND deptype = 'e')
-            FROM (SELECT tableoid, oid, ev_action::text FROM pg_rewrite
-                UNION ALL SELECT tableoid, oid, adbin::text FROM pg_attrdef
-                UNION ALL SELECT tableoid, oid, conbin::text FROM pg_constraint
-                UNION ALL SELECT tableoid, oid, tgqual::text FROM pg_trigger
-                UNION ALL SELECT tableoid, oid, prosqlbody::text FROM pg_proc
-                UNION ALL SELECT tableoid, oid, concat(polqual, polwithcheck) FROM pg_policy
-                UNION ALL SELECT 'pg_class'::regclass, partrelid, partexprs::text
-                    FROM pg_partitioned_table
-                UNION ALL SELECT 'pg_class'::regclass, indexrelid, concat(indexprs, indpred)
-                    FROM pg_index) o (catalog, oid, tree),
-                regexp_matches(tree, ':(?:op)?funcid (\\d+)', 'g') called
-            WHERE oid >= 16384 AND NOT EXISTS (SELECT FROM pg_depend
-                WHERE classid = catalog AND objid = oid AND deptype = 'e')
-            ORDER BY 1, 2
-            """;
 
     /// Each table and sequence, with what the user lacks to move it.
     private static final String PRIVILEGES =
@@ -79,7 +52,7 @@ final class SourceChecks {
         new ValueChecks(source, tables, findings).run();
         checkRows(tables);
         checkObjects(tables);
-        checkCalls();
+        new MissingCalls(source, findings).run();
         checkGeneratedColumns();
     }
 
@@ -244,20 +217,6 @@ final class SourceChecks {
         }
     }
 
-    /// A statement may name any function of PostgreSQL, and fails only when it calls a missing one.
-    private void checkCalls() {
-        for (var row : source.rows(CALLS)) {
-            var builtIn = BuiltInProcedures.of(Integer.parseUnsignedInt(row.get(1)));
-            var candidates =
-                    builtIn == null ? BuiltInProcedures.named(row.get(2)) : List.of(builtIn);
-            if (!candidates.isEmpty() && candidates.stream().allMatch(SourceChecks::isMissing)) {
-                findings.warning(
-                        row.getFirst().replace("rule _RETURN on ", ""),
-                        "calls " + candidates.getFirst().name() + "(), which is not supported");
-            }
-        }
-    }
-
     private void checkGeneratedColumns() {
         for (var name : source.column(GENERATED_BY_USER)) {
             findings.warning(
@@ -265,10 +224,6 @@ final class SourceChecks {
                     "is computed anew. If its function has changed since a row was written, update"
                             + " that row first, or the cut-over will refuse the table");
         }
-    }
-
-    private static boolean isMissing(Procedure function) {
-        return function.kind() == RoutineKind.FUNCTION && function.implementation() == null;
     }
 
     private static String of(SourceTable table) {

@@ -3,7 +3,7 @@
 ///
 /// - Talking to the servers: [ServerAddress], [PasswordFile], [SqlConnection], [MoveInFailure].
 /// - What is moved: [SourceTable], [SourceLocale], [SchemaStep], [SchemaDump], [RoleSteps].
-/// - What cannot be moved: [Findings], [SourceChecks], [ValueChecks], [SchemaLoad].
+/// - What cannot be moved: [Findings], [SourceChecks], [MissingCalls], [ValueChecks], [SchemaLoad].
 /// - Rows: [Publications], [Replication], [MoveState], [MoveLock].
 /// - The cut-over: [CutOver], [WritePause], [SourceAccess], [SchemaVersion], [SequenceCopy].
 /// - Comparing the tables: [Checksums], [LiveComparison], [SourceSnapshot], [SubscriptionPause].

@@ -56,6 +56,7 @@ class RandomIndexMethodsTest {
                                     + "b"),
                     Map.entry("text", "‹word›;‹word› ‹word›;‹word›-‹word›‹word› ‹word›;"),
                     Map.entry("key", "a;b;c"),
+                    Map.entry("x", "0;-0;1;1;-1;2.5;-7;inf;nan"),
                     Map.entry("label", "a;a;ab;a-;ü;" + "l".repeat(46) + ";" + "l".repeat(47)),
                     Map.entry("path", "‹label›;‹label›.‹label›;‹label›.‹path›;‹path›.a;a.a"),
                     Map.entry(
@@ -106,6 +107,8 @@ class RandomIndexMethodsTest {
             "v like '%‹word›%';v ilike '‹word›_‹word›%';v ~ '‹regex›';v ~* '‹regex›';v % ‹V›;‹V› <%"
                     + " v;v %>> ‹V›;v = ‹V›";
     private static final String NETWORKS = "v << ‹V›;v <<= ‹V›;v >> ‹V›;v >>= ‹V›;v && ‹V›;v = ‹V›";
+    private static final String CUBES =
+            "'()';'‹x›';'‹x›,‹x›,‹x›';'(‹x›,‹x›),(‹x›,‹x›)';'(‹x›,‹x›,‹x›,1),(‹x›,‹x›,‹x›,0)'";
     private static final String PATHS =
             "'‹path›'::ltree;'‹path›'::ltree;'‹label›'::ltree;''::ltree";
     private static final String PATH_SEARCHES =
@@ -146,6 +149,8 @@ class RandomIndexMethodsTest {
                             "gin (v)",
                             VECTOR,
                             "v @@ '‹query›'::tsquery;'‹query› & ‹word›:*'::tsquery @@ v"),
+                    new Kind("cube", "gist (v)", CUBES, "v && ‹V›;v @> ‹V›;v <@ ‹V›;v = ‹V›"),
+                    new Kind("cube", "btree (v)", CUBES, "v ‹order› ‹V›"),
                     new Kind("ltree", "gist (v)", PATHS, PATH_SEARCHES),
                     new Kind(
                             "ltree[]",
@@ -268,8 +273,8 @@ class RandomIndexMethodsTest {
             run(
                     session,
                     "create extension pg_trgm; create extension hstore; create extension btree_gin;"
-                            + " create extension btree_gist; create extension ltree; set timezone ="
-                            + " 'Europe/Berlin'; set enable_seqscan = off");
+                        + " create extension btree_gist; create extension ltree; create extension"
+                        + " cube; set timezone = 'Europe/Berlin'; set enable_seqscan = off");
             both(session, "create table ‹T› (k int primary key, n int, v " + kind.type + ")");
             both(
                     session,

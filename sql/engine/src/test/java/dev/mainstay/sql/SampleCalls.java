@@ -45,6 +45,7 @@ final class SampleCalls {
             regproc regprocedure regoper regoperator regrole regnamespace regcollation|10|0
             tsvector tsquery ltree|a|
             lquery ltxtquery|a|b
+            cube|(1,2),(3,4)|()
             hstore|a=>1|
             vector halfvec|[1,2]|[0]
             sparsevec|{1:1}/2|{}/1

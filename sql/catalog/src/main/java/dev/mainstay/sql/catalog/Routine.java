@@ -47,6 +47,9 @@ public record Routine(
         @Nullable AggregateDefinition aggregate)
         implements CatalogObject, RoutineBuilder.With {
 
+    /// The only library that a function in the language C can name.
+    public static final String LIBRARY = "$libdir/tablefunc";
+
     public Routine {
         parameters = List.copyOf(parameters);
         references = List.copyOf(references);
@@ -97,6 +100,11 @@ public record Routine(
     /// names a built-in function.
     public boolean isRangeConstructor() {
         return aggregate == null && language.equals("internal");
+    }
+
+    /// Returns whether its source is a symbol of [#LIBRARY].
+    public boolean isInC() {
+        return language.equals("c");
     }
 
     /// Returns the types of the input parameters, which distinguish overloads.

@@ -6,6 +6,7 @@ import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.seed.Seed;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The built-in extensions that CREATE EXTENSION can install. Their objects are seeds, and become
@@ -43,6 +44,11 @@ public final class Extensions {
                             BuiltInObjects.SUPERUSER,
                             "1.0"),
                     OWN);
+
+    /// The versions of the extensions whose control file and script are resources of the engine.
+    /// They have domains or composite types, which a seed cannot describe.
+    public static final Map<String, String> BUNDLED =
+            Map.of("earthdistance", "1.2", "tablefunc", "1.0");
 
     private Extensions() {}
 

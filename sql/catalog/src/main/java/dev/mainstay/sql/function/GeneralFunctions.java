@@ -4,6 +4,7 @@ import static dev.mainstay.sql.function.StrictArguments.float8;
 
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.type.PgArray;
+import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,9 @@ final class GeneralFunctions {
     private GeneralFunctions() {}
 
     static void register(Builtins builtins) {
+        builtins.one(
+                ColumnSize.SOURCE,
+                (call, a) -> ColumnSize.of(call, Objects.requireNonNull(a), false));
         builtins.one("pg_typeof", (call, _) -> (long) call.argumentType(0).oid())
                 .many("pg_num_nulls", (call, a) -> count(call, a, true))
                 .many("pg_num_nonnulls", (call, a) -> count(call, a, false))

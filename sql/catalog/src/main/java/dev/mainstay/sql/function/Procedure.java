@@ -4,6 +4,7 @@ import dev.mainstay.sql.kind.Copyable;
 import dev.mainstay.sql.kind.ParameterMode;
 import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.kind.Volatility;
+import dev.mainstay.sql.type.Oids;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,12 @@ public record Procedure(
         return function != null && volatility == Volatility.VOLATILE
                 ? VolatileCalls.announced(name, function)
                 : function;
+    }
+
+    /// Returns true for a function that `pg_proc` lists, but whose calls fail with 0A000.
+    public boolean isMissing() {
+        // `xmlagg` is the only aggregate without an implementation.
+        return implementation() == null && (kind == RoutineKind.FUNCTION || returnType == Oids.XML);
     }
 
     /// Returns true for a built-in function that PostgreSQL 15 lacks. Such a function yields to a

@@ -17,7 +17,7 @@
 /// - Collations: [CollatedOperators], [CollatedFunctions].
 /// - Functions for all types: [CodecFunctions], [ComparisonFunctions], [GeneralFunctions],
 ///   [NameFunctions] with [IdentifierSplitter], and [HashFunctions] with [ValueHash], [JsonHash]
-///   and [Lookup3].
+///   and [Lookup3]. [ColumnSize] measures any value.
 @NullMarked
 package dev.mainstay.sql.function;
 

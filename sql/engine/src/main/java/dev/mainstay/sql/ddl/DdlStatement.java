@@ -46,6 +46,7 @@ public final class DdlStatement {
     public final DdlContext context;
     public final CatalogEditor editor;
     public final ObjectLocks locks;
+    public final StoredCalls calls;
 
     /// The error of each index, by oid, that an earlier attempt of the statement could not rebuild.
     public final Map<Integer, String> failedRebuilds = new HashMap<>();
@@ -56,6 +57,9 @@ public final class DdlStatement {
         this.context = context;
         this.editor = editor;
         locks = new ObjectLocks(context.transaction(), editor);
+        calls =
+                new StoredCalls(
+                        feature -> context.transactions().store().require(feature), notices::add);
     }
 
     public CatalogSnapshot view() {
@@ -155,7 +159,7 @@ public final class DdlStatement {
 
     /// Returns a deparser for the SQL that this statement stores.
     public Deparser deparser() {
-        return Deparser.forStorage(view());
+        return Deparser.forStorage(view()).checkingCalls(calls::check);
     }
 
     /// Returns a deparser for stored SQL that was analyzed in the catalog `before` a rename.

@@ -51,6 +51,7 @@ final class CallText {
     }
 
     private static SqlWriter name(SqlWriter out, Procedure procedure) {
+        out.callCheck.accept(procedure);
         out.add(out.names.objects().procedure(procedure));
         if (out.style.isExact() && out.catalog().routine(procedure.oid()) != null) {
             // The comment binds the call to this overload.

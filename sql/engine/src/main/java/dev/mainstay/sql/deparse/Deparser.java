@@ -4,10 +4,12 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.error.StatementErrors;
+import dev.mainstay.sql.function.Procedure;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.type.Formats;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Turns analyzed expressions and queries back into SQL. It is immutable and thread-safe.
@@ -20,12 +22,29 @@ public final class Deparser {
     /// True for the text of a new definition, whose depth is limited.
     private final boolean isLimited;
 
+    private final Consumer<Procedure> callCheck;
+
+    /// Returns a deparser that passes each function to `check` when it writes a call.
+    public Deparser checkingCalls(Consumer<Procedure> check) {
+        return new Deparser(names, formats, style, isLimited, check);
+    }
+
     /// Returns a deparser for the body of a function, which writes parameters by name.
     public Deparser ofFunction(Routine routine) {
-        return new Deparser(names.ofFunction(routine), formats, style, isLimited);
+        return new Deparser(names.ofFunction(routine), formats, style, isLimited, callCheck);
     }
 
     private Deparser(CurrentNames names, Formats formats, DeparseStyle style, boolean isLimited) {
+        this(names, formats, style, isLimited, _ -> {});
+    }
+
+    private Deparser(
+            CurrentNames names,
+            Formats formats,
+            DeparseStyle style,
+            boolean isLimited,
+            Consumer<Procedure> callCheck) {
+        this.callCheck = callCheck;
         this.isLimited = isLimited;
         this.names = names;
         this.formats = formats;
@@ -62,7 +81,7 @@ public final class Deparser {
     public String expression(Expr expression, @Nullable Relation relation) {
         return StatementErrors.guardDepth(() -> {
             var own = names.with(relation);
-            var writer = new SqlWriter(own, formats, style, isLimited);
+            var writer = new SqlWriter(own, formats, style, isLimited, callCheck);
             if (relation != null) {
                 writer.enter(DeparseLevel.of(own, relation));
             }
@@ -73,7 +92,7 @@ public final class Deparser {
 
     /// Writes a constant without its type.
     String literal(Expr.Const constant) {
-        var writer = new SqlWriter(names, formats, style, isLimited);
+        var writer = new SqlWriter(names, formats, style, isLimited, callCheck);
         LiteralText.write(writer, constant, LiteralText.Label.NEVER);
         return writer.text();
     }
@@ -81,7 +100,7 @@ public final class Deparser {
     /// Deparses the WHEN condition of a trigger.
     public String triggerCondition(Expr expression, Relation table) {
         return StatementErrors.guardDepth(() -> {
-            var writer = new SqlWriter(names, formats, style, isLimited);
+            var writer = new SqlWriter(names, formats, style, isLimited, callCheck);
             writer.enterTrigger(DeparseLevel.ofTrigger(names, table));
             ExpressionText.write(writer, expression, false);
             return writer.text();
@@ -100,7 +119,7 @@ public final class Deparser {
     /// @param columns the names for the result columns; empty to keep the query's own
     public String query(Query query, List<String> columns) {
         return StatementErrors.guardDepth(() -> {
-            var writer = new SqlWriter(names, formats, style, isLimited);
+            var writer = new SqlWriter(names, formats, style, isLimited, callCheck);
             writer.beginView();
             var names = columns.isEmpty() ? QueryText.names(query) : columns;
             QueryText.write(writer, query, names, true);
@@ -111,7 +130,7 @@ public final class Deparser {
     /// Deparses a statement in the body of a function.
     public String statement(Query query) {
         return StatementErrors.guardDepth(() -> {
-            var writer = new SqlWriter(names, formats, style, isLimited);
+            var writer = new SqlWriter(names, formats, style, isLimited, callCheck);
             writer.indent(1);
             QueryText.write(writer, query, QueryText.names(query), false);
             return writer.text();

@@ -2,6 +2,7 @@ package dev.mainstay.sql.deparse;
 
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.function.Procedure;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.type.Formats;
@@ -27,6 +28,7 @@ final class SqlWriter {
     final CurrentNames names;
     final Formats formats;
     final DeparseStyle style;
+    final Consumer<Procedure> callCheck;
 
     private StringBuilder out = new StringBuilder();
     private int indent;
@@ -42,7 +44,13 @@ final class SqlWriter {
     private boolean omitsOnlyTable;
 
     /// @param isLimited true to enforce [Nesting#DEFINITION]
-    SqlWriter(CurrentNames names, Formats formats, DeparseStyle style, boolean isLimited) {
+    SqlWriter(
+            CurrentNames names,
+            Formats formats,
+            DeparseStyle style,
+            boolean isLimited,
+            Consumer<Procedure> callCheck) {
+        this.callCheck = callCheck;
         this.isLimited = isLimited;
         this.names = names;
         this.formats = formats;

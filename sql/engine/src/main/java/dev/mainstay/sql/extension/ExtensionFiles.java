@@ -2,6 +2,7 @@ package dev.mainstay.sql.extension;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.function.Extensions;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
@@ -36,7 +37,7 @@ public final class ExtensionFiles {
     ExtensionFiles(String name, Path controlFile) {
         this.name = name;
         primary = parse(controlFile, null);
-        files = ExtensionFolders.list(scriptFolder(controlFile));
+        files = isBundled() ? bundledScript() : ExtensionFolders.list(scriptFolder(controlFile));
         var prefix = name + "--";
         for (var file : files.keySet()) {
             if (file.startsWith(prefix) && file.endsWith(SCRIPT)) {
@@ -50,6 +51,16 @@ public final class ExtensionFiles {
                 }
             }
         }
+    }
+
+    /// Returns whether the paths name resources beside this class, and not files.
+    public boolean isBundled() {
+        return Extensions.BUNDLED.containsKey(name);
+    }
+
+    private Map<String, Path> bundledScript() {
+        var file = name + "--" + Extensions.BUNDLED.get(name) + SCRIPT;
+        return Map.of(file, Path.of(file));
     }
 
     /// As in PostgreSQL, a relative `directory` begins above a folder named `extension`.
@@ -92,13 +103,19 @@ public final class ExtensionFiles {
         return new Script(name, fileName, text, control, from != null);
     }
 
-    private static ControlFile parse(Path file, @Nullable ControlFile primary) {
+    private ControlFile parse(Path file, @Nullable ControlFile primary) {
         return ControlFile.parse(read(file, StandardCharsets.UTF_8), file, primary);
     }
 
-    private static String read(Path file, Charset charset) {
+    private static String readResource(Path file) throws IOException {
+        try (var in = ExtensionFiles.class.getResourceAsStream(file.toString())) {
+            return new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    private String read(Path file, Charset charset) {
         try {
-            var text = Files.readString(file, charset);
+            var text = isBundled() ? readResource(file) : Files.readString(file, charset);
             if (text.indexOf('\0') >= 0) {
                 throw new CharacterCodingException();
             }

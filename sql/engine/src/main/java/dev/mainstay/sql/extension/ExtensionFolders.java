@@ -3,6 +3,7 @@ package dev.mainstay.sql.extension;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.function.Extensions;
 import dev.mainstay.sql.service.Cluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -32,6 +33,7 @@ public final class ExtensionFolders {
     private final SortedMap<String, Path> controlFiles = new TreeMap<>();
 
     public ExtensionFolders(Cluster cluster) {
+        Extensions.BUNDLED.keySet().forEach(name -> controlFiles.put(name, Path.of(name + SUFFIX)));
         for (var folder : cluster.nodeSettings().getOrDefault(SETTING, "").split(":", -1)) {
             if (!folder.isEmpty()) {
                 add(Path.of(folder));

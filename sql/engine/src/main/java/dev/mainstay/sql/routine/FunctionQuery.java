@@ -6,6 +6,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.RowColumn;
 import dev.mainstay.sql.kind.TypeKind;
+import dev.mainstay.sql.type.PgType;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -23,6 +24,30 @@ final class FunctionQuery {
             List<Integer> types,
             String mismatch,
             Consumer<@Nullable Object[]> sink) {
+        run(
+                host,
+                sql,
+                columns -> {
+                    if (!columns.stream()
+                            .map(column -> baseOid(column.type()))
+                            .toList()
+                            .equals(types)) {
+                        throw SqlErrors.invalidParameter(mismatch);
+                    }
+                },
+                sink);
+    }
+
+    static int baseOid(PgType type) {
+        return type.kind() == TypeKind.DOMAIN ? type.base() : type.oid();
+    }
+
+    /// @param header gets the query's columns before the first row
+    static void run(
+            RoutineHost host,
+            String sql,
+            Consumer<List<RowColumn>> header,
+            Consumer<@Nullable Object[]> sink) {
         var statements = host.parse(sql);
         if (statements.size() != 1
                 || !(statements.getFirst().stmt() instanceof PreparableStmt.SelectStmt)) {
@@ -35,16 +60,7 @@ final class FunctionQuery {
         var bindings = new RoutineHost.Bindings(List.of(), null, new Object[0]);
         var result = host.run(new EmbeddedSql(sql, statements.getFirst()), bindings, false);
         try (var rows = result.rows()) {
-            var columns = Objects.requireNonNullElse(result.columns(), List.<RowColumn>of());
-            if (!columns.stream()
-                    .map(column ->
-                            column.type().kind() == TypeKind.DOMAIN
-                                    ? column.type().base()
-                                    : column.type().oid())
-                    .toList()
-                    .equals(types)) {
-                throw SqlErrors.invalidParameter(mismatch);
-            }
+            header.accept(Objects.requireNonNullElse(result.columns(), List.<RowColumn>of()));
             for (var row = rows.next(); row != null; row = rows.next()) {
                 sink.accept(row);
             }

@@ -100,7 +100,7 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
     public record Callee(Routine body, Routine options) {}
 
     /// A compiled routine body.
-    sealed interface Body permits PlpgsqlBody, SqlBody {
+    sealed interface Body permits TablefuncBody, PlpgsqlBody, SqlBody {
 
         void run(
                 RoutineHost host,
@@ -354,6 +354,9 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
     }
 
     private Body translate(Signature signature, CatalogView catalog) {
+        if (signature.routine().isInC()) {
+            return new TablefuncBody(signature.routine().source());
+        }
         if (signature.columns() != null && signature.routine().language().equals("sql")) {
             // Only the call says which columns a function of type record must return.
             new SqlBodyCheck(signature, catalog, host.env().formats()).run();

@@ -21,6 +21,8 @@
 ///
 /// **The queries of built-in functions:** [FunctionQuery], [BuiltInStatements].
 ///
+/// **The extension `tablefunc`:** [TablefuncBody], [Crosstab], [ConnectBy], [TextRows].
+///
 /// **Errors:** [CallStack], [ErrorContext], [ErrorConditions].
 ///
 /// [VariableCollations] has the collations of a routine's variables.

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 final class RoutineRows {
 
     private static final int INTERNAL = 12;
+    private static final int C = 13;
     private static final int SQL = 14;
     private static final int PLPGSQL = 13_563;
     private static final float COST = 100;
@@ -53,10 +54,7 @@ final class RoutineRows {
                         .text(routine.name())
                         .oid(routine.namespace())
                         .oid(routine.owner())
-                        .oid(
-                                routine.language().equals("internal")
-                                        ? INTERNAL
-                                        : routine.language().equals("sql") ? SQL : PLPGSQL)
+                        .oid(language(routine))
                         .real(routine.cost().isEmpty() ? COST : Float.parseFloat(routine.cost()))
                         .real(routine.rows().isEmpty() ? rows : Float.parseFloat(routine.rows()))
                         .oid(procedure.variadic())
@@ -84,11 +82,20 @@ final class RoutineRows {
                 .text(defaults.isEmpty() ? null : defaults)
                 .nulls(1)
                 .text(routine.isStandard() ? "" : routine.source())
-                .nulls(1)
+                .text(routine.isInC() ? Routine.LIBRARY : null)
                 .text(routine.isStandard() ? routine.source() : null)
                 .textArray(RelationTables.options(settings(routine)))
                 .value(AclItems.of(grants, catalog));
         request.add(cells);
+    }
+
+    private static int language(Routine routine) {
+        return switch (routine.language()) {
+            case "internal" -> INTERNAL;
+            case "c" -> C;
+            case "sql" -> SQL;
+            default -> PLPGSQL;
+        };
     }
 
     /// Earlier releases stored `search_path = ''` without quotes, of which pg_dump makes no valid

@@ -10,7 +10,7 @@
 /// what it has read.
 ///
 /// **Tokens:** [Lexer], [QuoteScanner], [Tokens], [Token], [TokenKind], [Keywords],
-/// [NormalizedStatement], [TriggerFields].
+/// [NormalizedStatement], [TriggerFields], [CalledNames].
 ///
 /// **Shared rules:** [StatementParser], [NameParser], [TypeNameParser], [ObjectParser],
 /// [DefinitionParser], [UnsupportedParser].

@@ -178,6 +178,9 @@ public record OperatorClass(
         if (name.endsWith("_trgm_ops")) {
             return new TrigramTokenizer(collator.isAscii());
         }
+        if (isInverted && input == Oids.CUBE) {
+            return new CubeTokenizer();
+        }
         if (isInverted && input == Oids.HSTORE) {
             return new HstoreTokenizer();
         }
@@ -195,6 +198,9 @@ public record OperatorClass(
     }
 
     static PgType rangeElement(PgType type) {
+        if (type.oid() == Oids.CUBE) {
+            return Types.get(Oids.FLOAT8);
+        }
         return type.codec() instanceof MultirangeCodec multirange
                 ? rangeElement(multirange.range())
                 : ((RangeCodec) type.codec()).element();

@@ -2,6 +2,7 @@ package dev.mainstay.sql.index;
 
 import dev.mainstay.sql.index.TokenQuery.Span;
 import dev.mainstay.sql.row.KeyBuilder;
+import dev.mainstay.sql.type.Cube;
 import dev.mainstay.sql.type.Numeric;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgMultirange;
@@ -31,10 +32,12 @@ record RangeTokenizer(PgType element) implements Tokenizer {
     /// The overlaps of a multirange with more ranges are searched by its hull.
     private static final int SEARCHED_RANGES_MAX = 32;
 
-    /// Returns the non-empty ranges of a range or multirange, or the range of a single element.
+    /// Returns the non-empty ranges of a range or multirange, or the range of a single element. A
+    /// cube has the range of its first dimension.
     static List<PgRange> ranges(Object value) {
         return switch (value) {
             case PgMultirange(var ranges) -> ranges;
+            case Cube cube -> List.of(firstDimension(cube));
             case PgRange range -> range.isEmpty() ? List.of() : List.of(range);
             default ->
                     List.of(
@@ -42,6 +45,13 @@ record RangeTokenizer(PgType element) implements Tokenizer {
                                     new PgRange.Bound(value, true, true),
                                     new PgRange.Bound(value, true, false)));
         };
+    }
+
+    private static PgRange firstDimension(Cube cube) {
+        boolean isBounded = cube.dimensions() > 0 && !Double.isNaN(cube.lower(0));
+        return new PgRange(
+                new PgRange.Bound(isBounded ? cube.lower(0) : null, isBounded, true),
+                new PgRange.Bound(isBounded ? cube.upper(0) : null, isBounded, false));
     }
 
     /// Maps bounds to numbers that never descend when the bounds ascend.

@@ -5,7 +5,7 @@
 /// - Tokens and queries: [TokenIndex], [TokenBytes], [TokenQuery], [TokenSearch].
 /// - Operator classes: [OperatorClass], [Tokenizer], [ScalarTokenizer], [ArrayTokenizer],
 ///   [JsonbTokenizer], [RangeTokenizer], [InetTokenizer], [LexemeTokenizer], [TrigramTokenizer],
-///   [HstoreTokenizer], [LtreeTokenizer].
+///   [HstoreTokenizer], [LtreeTokenizer], [CubeTokenizer].
 /// - Nearest neighbours (`hnsw`, `ivfflat`): [VectorTokenizer], [VectorRotation], [VectorCodes],
 ///   [SparseCodes], [DistanceEstimator], [VectorGraph].
 /// - Exclusion constraints: [ExclusionLocks].

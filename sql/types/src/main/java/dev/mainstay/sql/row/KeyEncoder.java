@@ -6,6 +6,7 @@ import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.CollatedCodec;
 import dev.mainstay.sql.type.Collator;
+import dev.mainstay.sql.type.Cube;
 import dev.mainstay.sql.type.DomainCodec;
 import dev.mainstay.sql.type.EnumValue;
 import dev.mainstay.sql.type.FloatVector;
@@ -29,7 +30,9 @@ import dev.mainstay.sql.type.TsQuery;
 import dev.mainstay.sql.type.TsVector;
 import dev.mainstay.sql.type.Types;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.UUID;
+import java.util.function.IntToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Encodes a value so that the bytes sort as the type's btree operators do, and equal values have
@@ -129,6 +132,7 @@ public interface KeyEncoder {
                     (sink, value) -> sink.int8((Long) value);
             case Oids.JSONB -> (sink, value) -> JsonbKeys.write(sink, (Json) value, Collator.C);
             case Oids.HSTORE -> (sink, value) -> sink.raw(((Hstore) value).sortKey());
+            case Oids.CUBE -> KeyEncoder::cube;
             case Oids.LTREE -> (sink, value) -> sink.raw(((Ltree) value).sortKey());
             case Oids.TSVECTOR -> (sink, value) -> sink.raw(((TsVector) value).sortKey());
             case Oids.TSQUERY -> (sink, value) -> sink.raw(((TsQuery) value).sortKey());
@@ -200,6 +204,22 @@ public interface KeyEncoder {
             sink.int4(element < 0 ? position : ~position).int1(1).int4(ordered(element));
         }
         sink.int4(vector.dimensions()).int1(0);
+    }
+
+    /// Writes each corner without its zeros, like [#sparseVector]. A corner's end sorts between the
+    /// negative and the positive coordinates, as the zeros do that follow it.
+    private static void cube(KeyBuilder sink, Object value) {
+        var cube = (Cube) value;
+        for (var corner : List.<IntToDoubleFunction>of(cube::lower, cube::upper)) {
+            for (int i = 0; i < cube.dimensions(); i++) {
+                double coordinate = corner.applyAsDouble(i);
+                if (coordinate != 0) {
+                    sink.int1(coordinate < 0 ? i : 0xFF - i).int8(ordered(coordinate));
+                }
+            }
+            sink.int1(0x80);
+        }
+        sink.int1(cube.dimensions());
     }
 
     private static void text(KeyBuilder sink, Object value) {

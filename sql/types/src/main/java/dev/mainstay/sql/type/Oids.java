@@ -13,6 +13,7 @@ public final class Oids {
     public static final int HALFVEC = 2_000_012_113;
     public static final int SPARSEVEC = 2_000_012_248;
 
+    public static final int CUBE = 2_000_013_000;
     public static final int HSTORE = 2_000_005_000;
     public static final int LTREE = 2_000_010_000;
     public static final int LTREE_ARRAY = 2_000_010_003;

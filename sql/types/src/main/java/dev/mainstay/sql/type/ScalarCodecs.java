@@ -30,6 +30,7 @@ final class ScalarCodecs {
         codecs.add("anyarray_in", new AnyArrayCodec());
         codecs.add("aclitemin", new AclItemCodec());
         codecs.add("hstore_in", new HstoreCodec());
+        codecs.add("cube_in", new CubeCodec());
         LtreeCodec.register(codecs);
         registerTexts(codecs);
         registerOids(codecs);

@@ -36,6 +36,7 @@ public final class ValueSize {
             case PgArray array -> ofParts(array.elements());
             case PgRecord row -> ofParts(row.fields());
             case Hstore pairs -> HEADER + of(pairs.keys()) + of(pairs.values());
+            case Cube cube -> OTHER + 2L * Double.BYTES * cube.dimensions();
             case Ltree path -> HEADER + of(path.text());
             case Lquery query -> OTHER + query.items().stream().mapToLong(ValueSize::of).sum();
             case Lquery.Item item -> OTHER + of(item.choices().toArray());

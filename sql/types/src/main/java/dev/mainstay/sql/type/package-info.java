@@ -36,6 +36,7 @@
 /// | jsonb | [Json] |
 /// | vector, halfvec | [FloatVector] |
 /// | sparsevec | [SparseVector] |
+/// | cube | [Cube] |
 /// | hstore | [Hstore] |
 /// | ltree, lquery, ltxtquery | [Ltree], [Lquery], [Ltxtquery] |
 /// | jsonpath | `json.path.JsonPath` |

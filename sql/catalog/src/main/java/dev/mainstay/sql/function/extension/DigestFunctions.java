@@ -20,7 +20,7 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
-/// The digests and random bytes of `pgcrypto`. Its ciphers are not implemented.
+/// The digests and random bytes of `pgcrypto`.
 public final class DigestFunctions {
 
     private static final int RANDOM_MAX = 1_024;
@@ -37,7 +37,7 @@ public final class DigestFunctions {
     }
 
     /// Returns the bytes of a bytea, or the UTF-8 bytes of a text.
-    private static byte[] raw(@Nullable Object value) {
+    static byte[] raw(@Nullable Object value) {
         return value instanceof Bytes bytes
                 ? bytes.bytes()
                 : CheckedText.encode(text(value), StandardCharsets.UTF_8);

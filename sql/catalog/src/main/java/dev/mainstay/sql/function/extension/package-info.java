@@ -2,6 +2,9 @@
 ///
 /// - `hstore`: [HstoreFunctions], [HstoreRecords].
 /// - `pgcrypto`: [DigestFunctions], and [PasswordFunctions] with [Bcrypt] and [Md5Crypt].
+/// - The ciphers of `pgcrypto`: [CipherFunctions], [CipherErrors], [RawCipher], [PgpEncryption],
+///   [PgpDecryption], [PgpKey], [PgpOptions], [PgpArmor], [PgpWork].
+/// - `cube`: [CubeFunctions].
 /// - `fuzzystrmatch`: [FuzzyMatchFunctions], [Metaphone].
 /// - `ltree`: [LtreeFunctions].
 /// - `pg_trgm`: [TrigramFunctions], and [Trigrams], which indexes use too.

@@ -69,7 +69,7 @@ public final class RandomFunctions {
     }
 
     /// Returns a value of the standard normal distribution, by the Box-Muller transform.
-    private static double normal(Env env) {
+    public static double normal(Env env) {
         double radius = Math.sqrt(-2 * Math.log(1 - env.random()));
         return radius * Math.sin(2 * Math.PI * (1 - env.random()));
     }

@@ -10,6 +10,7 @@ import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.extension.ExtensionFiles;
 import dev.mainstay.sql.function.Env;
+import dev.mainstay.sql.function.Extensions;
 import dev.mainstay.sql.function.Statements;
 import dev.mainstay.sql.kind.AclPrivilege;
 import dev.mainstay.sql.parse.Parser;
@@ -155,7 +156,8 @@ final class ScriptRunner {
         }
         for (var statement : parsed) {
             if (statement.stmt() instanceof ObjectStmt.CreateFunctionStmt function
-                    && isInC(function)) {
+                    && isInC(function)
+                    && !Extensions.BUNDLED.containsKey(script.extension())) {
                 throw SqlErrors.notSupported(
                                 "extension \"%s\" has functions in C, which are not supported"
                                         .formatted(script.extension()))

@@ -87,8 +87,13 @@ public final class CreateRoutine {
         var routine = draft.build();
         // Stored before its body is checked, since it may call itself.
         ddl.put(routine);
-        if (!draft.language().equals("internal")
-                && !"off".equals(ddl.context.env().setting("check_function_bodies"))) {
+        if (routine.language().equals("internal") || routine.isInC()) {
+            return;
+        }
+        if (!routine.isStandard()) {
+            ddl.calls.checkBody(routine.source(), ddl.view());
+        }
+        if (!"off".equals(ddl.context.env().setting("check_function_bodies"))) {
             RoutineExecutor.check(
                     routine, viewOf(routine), ddl.view(), ddl.context.env().formats());
         }
@@ -236,7 +241,11 @@ public final class CreateRoutine {
         }
         switch (draft.language()) {
             case "sql", "plpgsql" -> {}
-            case "c", "internal" ->
+            case "c" -> {
+                LibrarySymbols.bind(ddl, draft, statement.options());
+                return;
+            }
+            case "internal" ->
                     throw SqlException.unsupported(
                             "a function in the language " + draft.language());
             default ->

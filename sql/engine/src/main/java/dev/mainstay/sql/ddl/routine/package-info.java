@@ -1,7 +1,7 @@
 /// The statements that define routines, and the objects that are made of routines.
 ///
 /// - Functions and procedures: [CreateRoutine], [AlterRoutine], [RoutineOptions],
-///   [RoutineSignatures].
+///   [RoutineSignatures], [LibrarySymbols].
 /// - Aggregates, operators and casts: [CreateAggregate], [OperatorDdl], [CastDdl].
 @NullMarked
 package dev.mainstay.sql.ddl.routine;

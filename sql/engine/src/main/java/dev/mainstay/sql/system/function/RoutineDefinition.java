@@ -104,6 +104,8 @@ final class RoutineDefinition {
             quote.append('x');
         }
         quote.append('$');
-        text.append("AS ").append(quote).append(routine.source()).append(quote).append('\n');
+        boolean hasLibrary = routine.isInC() && catalog.routine(routine.oid()) != null;
+        text.append(hasLibrary ? "AS '" + Routine.LIBRARY + "', " : "AS ");
+        text.append(quote).append(routine.source()).append(quote).append('\n');
     }
 }

@@ -7,6 +7,7 @@ import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.function.CollatedFunctions;
 import dev.mainstay.sql.function.CollatedOperators;
+import dev.mainstay.sql.function.ColumnSize;
 import dev.mainstay.sql.function.Fn;
 import dev.mainstay.sql.function.OperatorCatalog;
 import dev.mainstay.sql.function.Procedure;
@@ -50,6 +51,13 @@ final class CallEvaluators {
             return general(procedure, compiler.call(types, call.type(), true), arguments, compiler);
         }
         var site = Evaluators.withCollation(compiler.call(types, call.type()), call.arguments());
+        if (procedure.source().equals(ColumnSize.SOURCE)
+                && call.arguments().getFirst() instanceof Expr.Slot) {
+            return (left, right) -> {
+                var value = arguments[0].value(left, right);
+                return value == null ? null : ColumnSize.of(site, value, true);
+            };
+        }
         return call(procedure, site, arguments, compiler);
     }
 

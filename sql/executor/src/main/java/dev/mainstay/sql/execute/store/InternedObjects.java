@@ -1,5 +1,6 @@
 package dev.mainstay.sql.execute.store;
 
+import dev.mainstay.sql.type.Cube;
 import dev.mainstay.sql.type.FloatVector;
 import dev.mainstay.sql.type.Hstore;
 import dev.mainstay.sql.type.Json;
@@ -63,6 +64,7 @@ final class InternedObjects {
             case SparseVector _ -> Types.get(Oids.SPARSEVEC);
             case Numeric _ -> Types.get(Oids.NUMERIC);
             case Hstore _ -> Types.get(Oids.HSTORE);
+            case Cube _ -> Types.get(Oids.CUBE);
             case Ltree _ -> Types.get(Oids.LTREE);
             case Lquery _ -> Types.get(Oids.LQUERY);
             case Ltxtquery _ -> Types.get(Oids.LTXTQUERY);

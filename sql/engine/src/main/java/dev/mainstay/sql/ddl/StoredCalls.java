@@ -1,0 +1,64 @@
+package dev.mainstay.sql.ddl;
+
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.error.Notice;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.function.Procedure;
+import dev.mainstay.sql.function.ProcedureCatalog;
+import dev.mainstay.sql.parse.CalledNames;
+import dev.mainstay.statemachine.Feature;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+
+/// Checks the functions that the definitions of one statement call. A missing function gets a
+/// warning and no error, so that a dump loads even if one of its objects cannot be used.
+public final class StoredCalls {
+
+    /// The keys of the built-in functions that release 0.4 lists, but cannot run.
+    private static final Pattern OF_FORMAT_5 =
+            Pattern.compile("pg_column_size|pg_(en|de)crypt(_iv)?|pg_(de)?armor|pgp_.*");
+
+    private final Consumer<Feature> require;
+    private final Consumer<Notice> notices;
+    private final Set<String> reported = new HashSet<>();
+
+    StoredCalls(Consumer<Feature> require, Consumer<Notice> notices) {
+        this.require = require;
+        this.notices = notices;
+    }
+
+    /// Checks a call in an analyzed expression.
+    void check(Procedure function) {
+        if (function.isMissing()) {
+            warn(function.name());
+        } else if (OF_FORMAT_5.matcher(function.source()).matches()) {
+            require.accept(Feature.NEW_FUNCTIONS);
+        }
+    }
+
+    /// Checks a quoted body. Its calls are resolved only when it runs, so a name counts only if all
+    /// its functions agree.
+    public void checkBody(String body, CatalogView catalog) {
+        for (var name : CalledNames.of(body)) {
+            var candidates = ProcedureCatalog.named(catalog, name);
+            if (CalledNames.isXmlForm(name)) {
+                warn(name);
+            } else if (candidates.stream()
+                    .allMatch(one ->
+                            one.isMissing() || OF_FORMAT_5.matcher(one.source()).matches())) {
+                candidates.forEach(this::check);
+            }
+        }
+    }
+
+    private void warn(String name) {
+        if (reported.add(name)) {
+            notices.accept(
+                    Notice.warning(
+                            SqlState.FEATURE_NOT_SUPPORTED,
+                            "function " + name + " is not supported, so its call will fail"));
+        }
+    }
+}
