@@ -41,6 +41,7 @@ class UndropTableTest {
                     """,
                     "inhrelid::regclass, inhparent::regclass, inhseqno from pg_inherits",
                     "* from pg_sequences",
+"pg_get_statisticsobjdef(oid), stxowner, stxstattarget, obj_description(oid, 'pg_statistic_ext') from pg_statistic_ext",
                     "* from pg_policies",
                     "* from pg_publication_tables");
 
@@ -73,7 +74,7 @@ class UndropTableTest {
     private void assertComesBack(String tables) {
         var before = describe();
         db.run("drop table " + tables + " cascade");
-        assertThat(undrop("'" + tables + "'")).as(tables).isEqualTo("CALL");
+        assertThat(db.notices("call ha.undrop_table('" + tables + "')")).as(tables).doesNotContain("come back", "as it was", "at that time");
         assertThat(describe()).as(tables).containsExactlyInAnyOrderElementsOf(before);
     }
 
@@ -112,6 +113,8 @@ class UndropTableTest {
                         comment on table "T" is 'it''s \\'; comment on column "T".s is 's';
                         comment on index by_s is 'i'; comment on constraint late on "T" is 'c';
                         comment on trigger quiet on "T" is 't'; comment on sequence "T_s_seq" is 'q';
+                        create statistics pairs (mcv) on s, lower(c) from "T"; comment on statistics pairs is 'p';
+                        alter statistics pairs set statistics 5; alter statistics pairs owner to app;
                         create publication listed for table "T" (k, s) where (s > 0);
                         create table child (t bigint references "T" on update cascade); insert into child values (10);
                         alter default privileges grant all on tables to guest; reset search_path\
@@ -237,7 +240,7 @@ class UndropTableTest {
         db.run("rollback; drop table s.g");
         db.run(renames);
 
-        assertThat(undrop("'s.g'")).isEqualTo("CALL");
+        assertThat(db.notices("call ha.undrop_table('s.g')")).isEmpty();
         assertThat(withoutOids(describe())).containsExactlyElementsOf(withoutOids(expected));
         assertThat(db.run("insert into s.g (a) values (2) returning id, b, m, ms"))
                 .startsWith("2|4|c|{c}");
@@ -306,7 +309,7 @@ class UndropTableTest {
         assertThat(db.ask("create unique index concurrently failed on a (k)")).contains("! 23505");
         db.run("drop table t");
         assertThat(db.notices("call ha.undrop_table('t')"))
-                .isEqualTo("invalid index \"failed\" does not come back");
+                .isEqualTo("invalid index \"failed\" of table public.a does not come back");
     }
 
     @Test

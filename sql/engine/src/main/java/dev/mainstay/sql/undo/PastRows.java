@@ -39,7 +39,11 @@ final class PastRows {
     }
 
     /// Returns the past version of today's column, or else a dropped column of its name, or null.
-    @Nullable Column source(Column column) {
+    private @Nullable Column source(Column column) {
+        return source(old, now, column);
+    }
+
+    static @Nullable Column source(Relation old, Relation now, Column column) {
         boolean isSameTable = old.oid() == now.oid();
         if (isSameTable && column.number() <= old.columns().size()) {
             return old.column(column.number());

@@ -1,5 +1,8 @@
 package dev.mainstay.sql.undo;
 
+import java.util.Set;
+import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.type.IdentifierQuoting;
 import static java.util.Objects.requireNonNull;
 
 import dev.mainstay.sql.catalog.BuiltInObjects;
@@ -20,22 +23,6 @@ record PastSequences(UndoContext context, CatalogView past) {
                 .toList();
     }
 
-    /// Returns the sequences that give a column its values: that of its identity, or those that its
-    /// default names.
-    static List<Relation> feeding(CatalogView catalog, Relation table, Column column) {
-        var ofIdentity =
-                owned(catalog, table).stream()
-                        .filter(one -> requireNonNull(one.sequence()).isIdentity())
-                        .filter(one ->
-                                requireNonNull(one.sequence()).ownerColumn() == column.number());
-        var ofDefault =
-                table.references().stream()
-                        .filter(use -> use.dependent() == column.number())
-                        .filter(use -> use.catalog() == BuiltInObjects.CLASS_RELATION)
-                        .flatMap(use -> Stream.ofNullable(catalog.relation(use.object())))
-                        .filter(one -> one.sequence() != null);
-        return Stream.concat(ofIdentity, ofDefault).toList();
-    }
 
     /// Gives a new sequence the position of a past one.
     void restore(Relation old, Relation now) {
@@ -43,17 +30,52 @@ record PastSequences(UndoContext context, CatalogView past) {
         sequences().set(now.oid(), then.last(), then.isCalled());
     }
 
-    /// Like [#restore], but only if the sequence has been set back since.
-    void advance(Relation old, Relation now) {
+    /// Moves each sequence that fills a table past the values that it had given out.
+    void advanceAll(Relation old, Relation now) {
+        var today = context.today();
+        var before = new SequenceUses(past, old);
+        var after = new SequenceUses(today, now);
+        for (var sequence : before.ofTable()) {
+            var successor = UndoContext.counterpart(sequence, past, today);
+            if (successor != null && successor.sequence() != null) {
+                advance(successor, state(sequence));
+            }
+        }
+        for (var column : UndoContext.columns(now)) {
+            var source = PastRows.source(old, now, column);
+            if (source != null) {
+                var former = before.ofColumn(source.name());
+                after.ofColumn(column.name()).stream()
+                        .filter(one -> !former.contains(UndoContext.counterpart(one, today, past)))
+                        .forEach(one -> advanceReplacement(one, former, now, column));
+            }
+        }
+    }
+
+    /// Advances a sequence that did not fill the column at that time.
+    private void advanceReplacement(Relation sequence, Set<Relation> former, Relation table, Column column) {
+        former.forEach(one -> advance(sequence, state(one)));
+        if (former.isEmpty() && Set.of(Oids.INT2, Oids.INT4, Oids.INT8).contains(context.today().baseOid(column.type()))) {
+            var definition = requireNonNull(sequence.sequence());
+            var query = "SELECT pg_catalog.%s(%s) FROM %s".formatted(definition.increment() > 0 ? "max" : "min", IdentifierQuoting.quote(column.name()), UndoContext.name(context.today(), table));
+            context.statements().run(query, row -> {
+                if (row[0] instanceof Number last) {
+                    advance(sequence, new Sequences.State(last.longValue(), 0, true));
+                }
+            });
+        }
+    }
+
+    /// Gives a sequence a position, unless the sequence is past that position.
+    private void advance(Relation now, Sequences.State then) {
         var definition = requireNonNull(now.sequence());
-        var then = state(old);
         var today = sequences().state(now.oid());
         boolean isBehind =
                 then.last() == today.last()
-                        ? !today.isCalled()
+                        ? then.isCalled() && !today.isCalled()
                         : (today.last() < then.last()) == (definition.increment() > 0);
-        if (isBehind && then.isCalled() && !definition.isCycling()) {
-            sequences().set(now.oid(), then.last(), true);
+        if (isBehind && !definition.isCycling()) {
+            sequences().set(now.oid(), then.last(), then.isCalled());
         }
     }
 

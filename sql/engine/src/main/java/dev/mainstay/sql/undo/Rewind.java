@@ -64,6 +64,7 @@ final class Rewind {
         var kept = new KeptRows(context);
         tables.values().forEach(table -> checkSubscribers(table, kept));
         write();
+ new CatalogComparison(context, past.catalog()).report(tables.values().stream().flatMap(table -> UndoContext.withPartitions(past.catalog(), table.old).stream()).toList());
     }
 
     /// Subscribers have kept the rows of a dropped table or partition, and must not get them again.
@@ -175,16 +176,8 @@ final class Rewind {
     }
 
     private void finish(Versions table, PastRows rows, RowRewind.Counts counts) {
-        var sequences = new PastSequences(context, past.catalog());
-        for (var column : rows.columns) {
-            var source = requireNonNull(rows.source(column));
-            var old = PastSequences.feeding(past.catalog(), table.old, source);
-            var now = PastSequences.feeding(context.today(), table.now, column);
-            for (int i = 0; old.size() == now.size() && i < old.size(); i++) {
-                sequences.advance(old.get(i), now.get(i));
-            }
-        }
-        var message =
+        new PastSequences(context, past.catalog()).advanceAll(table.old, table.now);
+var message =
                 "table \"%s\": %d inserted, %d updated, %d deleted"
                         .formatted(
                                 table.now.name(),
@@ -192,25 +185,8 @@ final class Rewind {
                                 counts.updated(),
                                 counts.deleted());
         context.env().sendNotice(Notice.notice(message));
-        warnOfLostColumns(table, rows);
+        
         rows.changedGeneratedColumns().forEach(context::warn);
     }
 
-    private void warnOfLostColumns(Versions table, PastRows rows) {
-        var lost = new ArrayList<>(table.old.columns());
-        table.now.columns().stream()
-                .filter(column -> !column.isDropped())
-                .forEach(column -> lost.remove(rows.source(column)));
-        for (var column : lost) {
-            if (!column.isDropped()) {
-                var message =
-                        "column \"%s\" of table \"%s\" has been dropped, and does not come back"
-                                .formatted(column.name(), table.now.name());
-                var warning =
-                        new SqlException(SqlState.WARNING, message)
-                                .withHint("Add the column, and rewind the table again.");
-                context.warn(warning);
-            }
-        }
-    }
 }

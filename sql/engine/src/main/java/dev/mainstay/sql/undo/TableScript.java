@@ -1,5 +1,6 @@
 package dev.mainstay.sql.undo;
 
+import dev.mainstay.sql.catalog.ExtendedStatistics;
 import static dev.mainstay.sql.type.IdentifierQuoting.quote;
 import static java.util.Objects.requireNonNull;
 
@@ -450,24 +451,23 @@ final class TableScript {
 
     /// Returns nothing for a policy whose roles have all been dropped.
     private String policy(RowSecurity.Policy policy) {
-        var roles =
-                policy.roles().stream()
-                        .filter(role -> role == RowSecurity.PUBLIC || today.role(role) != null)
-                        .map(this::role)
-                        .collect(Collectors.joining(", "));
-        if (roles.isEmpty()) {
+        if (PolicyText.roles(policy, today).isEmpty()) {
             return "";
         }
         var object = "POLICY " + quote(policy.name()) + " ON " + name;
-        var kind = policy.isPermissive() ? "PERMISSIVE" : "RESTRICTIVE";
-        var sql = "CREATE %s AS %s FOR %s TO %s".formatted(object, kind, policy.command(), roles);
-        if (policy.using() != null) {
-            sql += " USING (" + texts.nodeTree(policy.using(), table, false) + ")";
-        }
-        if (policy.check() != null) {
-            sql += " WITH CHECK (" + texts.nodeTree(policy.check(), table, false) + ")";
-        }
-        return sql + comment(past, object, BuiltInObjects.CLASS_POLICY, policy.oid(), 0);
+        return "CREATE " + object + " " + PolicyText.clauses(policy, table, today, texts) + comment(past, object, BuiltInObjects.CLASS_POLICY, policy.oid(), 0);
+    }
+
+    List<String> statistics() {
+        return ExtendedStatistics.of(past, table.oid()).stream().map(this::statistics).toList();
+    }
+
+    private String statistics(ExtendedStatistics old) {
+        var object = "STATISTICS " + UndoContext.name(definitions.catalog(), old.namespace(), old.name());
+        return definitions.statistics(named, old)
+                + "; ALTER %s SET STATISTICS %d".formatted(object, old.target())
+                + comment(past, object, ExtendedStatistics.CLASS, old.oid(), 0)
+                + "; ALTER %s OWNER TO %s".formatted(object, role(old.owner()));
     }
 
     /// Adds the table to the publications that listed it, and still exist.

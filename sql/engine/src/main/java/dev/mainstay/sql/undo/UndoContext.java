@@ -1,5 +1,6 @@
 package dev.mainstay.sql.undo;
 
+import dev.mainstay.sql.catalog.InheritanceTree;
 import static java.util.Objects.requireNonNull;
 
 import dev.mainstay.sql.catalog.BuiltInObjects;
@@ -135,6 +136,10 @@ record UndoContext(Env env, StoredTables tables, Statements statements) {
     static @Nullable Relation namesake(Relation relation, CatalogView own, CatalogView other) {
         var schema = other.namespace(requireNonNull(own.namespace(relation.namespace())).name());
         return schema == null ? null : other.relation(schema.oid(), relation.name());
+    }
+
+    static List<Relation> withPartitions(CatalogView catalog, Relation table) {
+        return table.isPartitioned() ? InheritanceTree.withDescendants(catalog, table) : List.of(table);
     }
 
     static List<Column> columns(Relation relation) {

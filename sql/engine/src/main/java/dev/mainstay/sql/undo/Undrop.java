@@ -1,5 +1,6 @@
 package dev.mainstay.sql.undo;
 
+import java.util.TreeMap;
 import static dev.mainstay.sql.type.IdentifierQuoting.quote;
 import static java.util.Objects.requireNonNull;
 
@@ -71,12 +72,13 @@ final class Undrop {
         step(TableScript::triggers, this::attempt);
         step(TableScript::rowSecurity, this::require);
         step(TableScript::publications, this::attempt);
+step(TableScript::statistics, this::runOrWarn);
         tables.values().forEach(this::restoreGrants);
         tables.values().forEach(one -> new UsedObjects(context, one).check());
         var kept = new KeptRows(context);
         tables.values().forEach(one -> checkSubscribers(one, kept));
-        tables.values().forEach(this::warnOfInvalidIndexes);
-        warnOfViews();
+        tables.values().forEach(this::advanceSequences);
+ tables.values().stream().collect(Collectors.groupingBy(DroppedTable::revision, TreeMap::new, Collectors.toList())).values().forEach(this::compare);
     }
 
     private void add(DroppedTable dropped, Map<Integer, DroppedTable> found) {
@@ -172,13 +174,7 @@ final class Undrop {
 
     /// Runs SQL for a part without which the table has all its rows, and shows them to nobody new.
     private void attempt(String sql) {
-        if (skipsErrors) {
-            var error = context.statements().attempt(sql);
-            if (error != null) {
-                report(error.withoutPosition().withDetail("Skipped: " + sql));
-            }
-            return;
-        }
+        if (skipsErrors) { runOrWarn(sql); return; }
         try {
             require(sql);
         } catch (SqlException e) {
@@ -186,6 +182,13 @@ final class Undrop {
                 throw e;
             }
             report(e);
+        }
+    }
+
+    private void runOrWarn(String sql) {
+        var error = context.statements().attempt(sql);
+        if (error != null) {
+            context.warn(error.withoutPosition().withDetail("Skipped: " + sql));
         }
     }
 
@@ -298,34 +301,21 @@ final class Undrop {
         }
     }
 
-    /// An index that a failed CREATE INDEX CONCURRENTLY has left is of no use.
-    private void warnOfInvalidIndexes(DroppedTable dropped) {
-        var table = dropped.table();
-        for (var index : table.indexes()) {
-            if (!index.isValid() && !table.isPartitioned() && table.constraintOf(index) == null) {
-                var message = "invalid index \"%s\" does not come back".formatted(index.name());
-                context.warn(new SqlException(SqlState.WARNING, message));
+
+
+    private void advanceSequences(DroppedTable dropped) {
+        try {
+            new PastSequences(context, dropped.past().catalog()).advanceAll(dropped.table(), dropped.successor(context));
+        } catch (SqlException e) {
+            if (e.isOfSessionOrNode()) {
+                throw e;
             }
+            report(e);
         }
     }
 
-    private void warnOfViews() {
-        var names = new LinkedHashSet<String>();
-        for (var dropped : tables.values()) {
-            var past = dropped.past().catalog();
-            for (var user : past.relationsMentioning(dropped.table().oid())) {
-                if (user.definition() != null
-                        && UndoContext.counterpart(user, past, context.today()) == null) {
-                    names.add(UndoContext.name(past, user));
-                }
-            }
-        }
-        if (!names.isEmpty()) {
-            var message = "dropped views do not come back: " + String.join(", ", names);
-            var warning =
-                    new SqlException(SqlState.WARNING, message)
-                            .withHint("pg_dump prints their definitions under ha.as_of.");
-            context.warn(warning);
-        }
+    /// @param together tables that one transaction has dropped
+    private void compare(List<DroppedTable> together) {
+        new CatalogComparison(context, together.getFirst().past().catalog()).report(together.stream().map(DroppedTable::table).toList());
     }
 }

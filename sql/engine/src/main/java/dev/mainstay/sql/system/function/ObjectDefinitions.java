@@ -1,5 +1,6 @@
 package dev.mainstay.sql.system.function;
 
+import dev.mainstay.sql.catalog.ExtendedStatistics;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Constraint;
 import dev.mainstay.sql.catalog.Index;
@@ -25,6 +26,10 @@ public record ObjectDefinitions(CatalogView catalog, StoredSqlDisplay texts) {
 
     public String trigger(Relation table, Trigger trigger) {
         return new TriggerDefinition(catalog, texts, false).of(table, trigger);
+    }
+
+    public String statistics(Relation table, ExtendedStatistics object) {
+        return new StatisticsDefinition(catalog, texts, object, table).statement();
     }
 
     public String partitionKey(Relation table, PartitionKey key) {

@@ -59,7 +59,7 @@ record StatisticsDefinition(
                 });
     }
 
-    private String statement() {
+    String statement() {
         var kinds = Arrays.stream(Kind.values()).filter(object::has).map(Kind::keyword).toList();
         boolean isDefault = kinds.isEmpty() || kinds.size() == Kind.values().length;
         return "CREATE STATISTICS %s%s ON %s FROM %s"
