@@ -1,5 +1,9 @@
 package dev.mainstay.sql.catalog;
 
+import java.util.HashSet;
+import java.util.Map;
+import java.util.HashMap;
+import static java.util.Objects.requireNonNull;
 import dev.mainstay.sql.kind.AclKind;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
@@ -16,9 +20,23 @@ public record DefaultGrants(int role, int namespace, AclKind kind, List<Grants.G
         return CatalogKeys.object(CatalogPrefix.DEFAULT_GRANTS, role, namespace, letter());
     }
 
-    /// Returns the oid that `pg_default_acl` shows.
-    public int oid() {
-        return DerivedOids.columnDefault(role ^ namespace, letter());
+    /// Returns the oid that `pg_default_acl` shows. No oid is stored, so it is a hash of the key.
+    public int oid(CatalogView catalog) {
+        return requireNonNull(catalog.derived("oids of default privileges", () -> oids(catalog)).get(key()));
+    }
+
+    private static Map<Key, Integer> oids(CatalogView catalog) {
+        var oids = new HashMap<Key, Integer>();
+        var taken = new HashSet<Integer>();
+        for (var object : catalog.objects(CatalogPrefix.DEFAULT_GRANTS)) {
+            var grants = (DefaultGrants) object;
+            int oid = DerivedOids.columnDefault(grants.role * 65_599 + grants.namespace, grants.letter());
+            while (!taken.add(oid)) {
+                oid++;
+            }
+            oids.put(grants.key(), oid);
+        }
+        return oids;
     }
 
     /// Returns the kind as it is stored and as `pg_default_acl` shows it. Only the letter for

@@ -127,12 +127,10 @@ final class ObjectTables {
 
     static void descriptions(SystemScan request) {
         var pinned = request.oid(1);
-        if (pinned == null) {
-            BuiltInComments.all().forEach(comment -> description(request, comment));
-        } else {
-            BuiltInComments.of(pinned).forEach(comment -> description(request, comment));
-        }
-        var catalog = request.catalog();
+ var catalog = request.catalog();
+ for (var comment : pinned == null ? BuiltInComments.all() : BuiltInComments.of(pinned)) {
+   if (catalog.object(comment.key()) == null) { description(request, comment); }
+ }
         NotNullRows.comments(catalog, pinned).forEach(comment -> description(request, comment));
         for (var object :
                 pinned == null
@@ -195,7 +193,7 @@ final class ObjectTables {
                                 : AclItems.array(grants.list(), catalog);
                 request.add(
                         new SystemRowBuilder(5)
-                                .oid(grants.oid())
+                                .oid(grants.oid(catalog))
                                 .oid(grants.role())
                                 .oid(grants.namespace())
                                 .letter(grants.letter())

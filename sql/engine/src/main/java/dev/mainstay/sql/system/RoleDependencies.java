@@ -151,7 +151,7 @@ public final class RoleDependencies {
                 int owner = owners.getOrDefault(new ObjectAddress(kind, oid, 0), 0);
                 addGrants(new ObjectAddress(kind, oid, column), owner, list);
             } else if (object instanceof DefaultGrants grants) {
-                var address = new ObjectAddress(CLASS_DEFAULT_GRANTS, grants.oid(), 0);
+                var address = new ObjectAddress(CLASS_DEFAULT_GRANTS, grants.oid(catalog), 0);
                 add(address, grants.role(), 'o');
                 addGrants(address, grants.role(), grants.list());
             }
