@@ -7,6 +7,15 @@ package dev.mainstay.statemachine;
 /// A constant is deleted, with the code that waits for it, once every release that may run beside
 /// this build knows the feature. That holds for all of format 4.
 public enum Feature {
+    /// Release 0.4 would let PUBLIC read such a catalog, and ignores the ACL of such a function.
+    BUILT_IN_PRIVILEGES(5, "this change to the privileges of a built-in object"),
+
+    TRIGGER_ROLES(5, "a trigger that runs as the role that has queued it"),
+
+    CREATEROLE_RULES(5, "ha.createrole_rules"),
+
+    STEMMERS_18(5, "the stemmers of PostgreSQL 18"),
+
     /// A stored call of a function that release 0.4 lists, but cannot run.
     NEW_FUNCTIONS(5, "a definition that calls pg_column_size or a cipher of pgcrypto"),
 

@@ -98,8 +98,10 @@ final class RoleSteps {
     static List<SchemaStep> read(SqlConnection source, SqlConnection target, Findings findings) {
         var reader = new RoleSteps(source, target, findings);
         reader.addRoles();
+        reader.warnOfWiderCreators(target);
         reader.addMemberships();
         reader.addDatabase();
+        reader.addStemmers(target);
         reader.addVersion(target);
         reader.addRules();
         source.rows(SETTINGS).forEach(reader::addSetting);
@@ -120,12 +122,20 @@ final class RoleSteps {
                 steps.add(new SchemaStep("ROLE", name, row.get(1), false));
             }
         }
+    }
+
+    private void warnOfWiderCreators(SqlConnection target) {
+        if (target.isTrue(
+                "SELECT current_setting('ha.createrole_rules', true) IS NOT DISTINCT FROM '18'")) {
+            return;
+        }
         for (var name : source.column(LIMITED_CREATORS)) {
             if (!existing.contains(name)) {
                 findings.warning(
                         "role " + name,
-                        "on the target, CREATEROLE lets it alter, drop and grant every role that"
-                                + " is not a superuser, as in PostgreSQL 15");
+                        "on the target, CREATEROLE lets it alter, drop and grant every role that is"
+                            + " not a superuser, as in PostgreSQL 15, until you run ALTER SYSTEM"
+                            + " SET ha.createrole_rules = 18");
             }
         }
     }
@@ -161,6 +171,23 @@ final class RoleSteps {
                                     DdlRules.SETTING,
                                     Math.min(source.majorVersion(), 18));
             steps.add(new SchemaStep("SETTING", DdlRules.SETTING, sql, true));
+        }
+    }
+
+    /// Lets queries find the source's text search vectors. The reported version cannot choose the
+    /// stemmers, because 16 and 17 have those of 15.
+    private void addStemmers(SqlConnection target) {
+        var version = source.majorVersion() >= 18 ? "18" : "15";
+        var name = "ha.stemmer_version";
+        var present = target.value("SELECT coalesce(current_setting('" + name + "', true), '')");
+        if (present.isEmpty()) {
+            // A node of release 0.4 has no choice.
+            return;
+        }
+        if (source.majorVersion() >= 16 || !present.equals(version)) {
+            var sql =
+                    "ALTER DATABASE %s SET %s = %s".formatted(identifier(database), name, version);
+            steps.add(new SchemaStep("SETTING", name, sql, false));
         }
     }
 

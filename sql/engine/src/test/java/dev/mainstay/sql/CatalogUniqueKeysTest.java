@@ -1,15 +1,18 @@
 package dev.mainstay.sql;
 
-import java.nio.file.Files;
-import org.junit.jupiter.api.Test;
-import java.util.List;
-import java.io.IOException;
-import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
 /// The system catalogs are computed, so no index enforces the unique keys that tools join on.
 class CatalogUniqueKeysTest {
 
-    private static final String OBJECTS = """
+    private static final String OBJECTS =
+            """
             do $$ declare e text; begin
               for e in select name from pg_available_extensions loop
                 execute format('create extension if not exists %I cascade', e);
@@ -43,14 +46,21 @@ class CatalogUniqueKeysTest {
     @Test
     void everyUniqueKeyOfPostgres_holdsInBothShapes() throws IOException {
         var duplicates = new ArrayList<String>();
-        try (var server = new MemoryServer(); var connection = server.connect()) {
+        try (var server = new MemoryServer();
+                var connection = server.connect()) {
             assertThat(connection.ask(OBJECTS)).doesNotContain("! ");
             for (int version : List.of(15, 18)) {
                 connection.ask("set ha.postgres_version = " + version);
-                var lines = Files.readAllLines(ScriptsTest.RESOURCES.resolve("system/unique-keys-" + version + ".txt"));
+                var lines =
+                        Files.readAllLines(
+                                ScriptsTest.RESOURCES.resolve(
+                                        "system/unique-keys-" + version + ".txt"));
                 for (var line : lines.subList(1, lines.size())) {
                     var key = line.split("\\|", 2);
-                    var answer = connection.ask("select %s from %s group by %1$s having count(*) > 1 limit 5".formatted(key[1], key[0]));
+                    var answer =
+                            connection.ask(
+                                    "select %s from %s group by %1$s having count(*) > 1 limit 5"
+                                            .formatted(key[1], key[0]));
                     if (!answer.strip().equals("SELECT 0")) {
                         duplicates.add(version + " " + line + ": " + answer);
                     }

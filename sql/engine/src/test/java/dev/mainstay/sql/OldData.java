@@ -43,6 +43,10 @@ final class OldData {
         }
     }
 
+    void put(CatalogObject object) {
+        edit((editor, _) -> editor.put(object));
+    }
+
     /// Deletes all catalog objects of a kind that an earlier release lacks.
     void dropAll(Class<? extends CatalogObject> kind) {
         edit((editor, _) ->

@@ -41,7 +41,8 @@ class UndropTableTest {
                     """,
                     "inhrelid::regclass, inhparent::regclass, inhseqno from pg_inherits",
                     "* from pg_sequences",
-"pg_get_statisticsobjdef(oid), stxowner, stxstattarget, obj_description(oid, 'pg_statistic_ext') from pg_statistic_ext",
+                    "pg_get_statisticsobjdef(oid), stxowner, stxstattarget, obj_description(oid,"
+                            + " 'pg_statistic_ext') from pg_statistic_ext",
                     "* from pg_policies",
                     "* from pg_publication_tables");
 
@@ -74,7 +75,9 @@ class UndropTableTest {
     private void assertComesBack(String tables) {
         var before = describe();
         db.run("drop table " + tables + " cascade");
-        assertThat(db.notices("call ha.undrop_table('" + tables + "')")).as(tables).doesNotContain("come back", "as it was", "at that time");
+        assertThat(db.notices("call ha.undrop_table('" + tables + "')"))
+                .as(tables)
+                .doesNotContain("come back", "as it was", "at that time");
         assertThat(describe()).as(tables).containsExactlyInAnyOrderElementsOf(before);
     }
 

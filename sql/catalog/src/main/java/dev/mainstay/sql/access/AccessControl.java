@@ -1,14 +1,11 @@
 package dev.mainstay.sql.access;
 
-import dev.mainstay.sql.catalog.BuiltInObjects;
-import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
 import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.catalog.PastCatalog;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
-import dev.mainstay.sql.catalog.Shape18;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.function.Env;
@@ -18,29 +15,12 @@ import dev.mainstay.sql.query.TableUse;
 import dev.mainstay.sql.query.TableUses;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Checks a role's privileges for a statement, and throws 42501 if one is missing. PostgreSQL's
 /// counterpart is `ExecCheckRTPerms`.
 public final class AccessControl {
-
-    /// The system catalogs that PUBLIC may not read.
-    private static final Set<String> SECRET =
-            Set.of(
-                    "pg_authid",
-                    "pg_config",
-                    "pg_file_settings",
-                    "pg_hba_file_rules",
-                    "pg_ident_file_mappings",
-                    "pg_largeobject",
-                    "pg_replication_origin_status",
-                    "pg_shadow",
-                    "pg_statistic",
-                    "pg_statistic_ext_data",
-                    "pg_subscription",
-                    "pg_user_mapping");
 
     private final RolePrivileges rights;
 
@@ -188,21 +168,6 @@ public final class AccessControl {
         }
     }
 
-    /// Returns whether this is a system relation that every role may read.
-    public static boolean isPublic(Relation relation) {
-        return CatalogKeys.isBuiltIn(relation.oid())
-                && relation.oid() != BuiltInObjects.ETCD_KEYS
-                && !SECRET.contains(relation.name());
-    }
-
-    /// Returns whether every role may read a column of a relation; 0 stands for all columns.
-    public static boolean isPublic(Relation relation, int column) {
-        return Shape18.shownOid(relation.oid()) == BuiltInObjects.CLASS_SUBSCRIPTION
-                ? column != 0
-                        && column != Objects.requireNonNull(relation.column("subconninfo")).number()
-                : isPublic(relation);
-    }
-
     /// Returns whether an error may show these columns of a row to the role; 0 stands for all.
     public static boolean mayRead(
             CatalogView catalog, int user, Relation table, List<Integer> columns) {
@@ -216,14 +181,12 @@ public final class AccessControl {
                         .allMatch(column -> control.hasColumn(table, column, AclPrivilege.SELECT));
     }
 
-    private static SqlException denied(String kind, String name) {
+    static SqlException denied(String kind, String name) {
         return SqlErrors.denied("permission denied for " + kind + " " + name);
     }
 
     private void check(Relation relation, TableUse access) {
-        if (isPublic(relation) && access.privileges().equals("r")) {
-            return;
-        }
+
         for (char letter : access.privileges().toCharArray()) {
             var privilege = AclPrivilege.of(letter);
             if (!rights.has(RolePrivileges.table(relation, 0), privilege, false)
@@ -257,7 +220,6 @@ public final class AccessControl {
     }
 
     private boolean hasColumn(Relation relation, int column, AclPrivilege privilege) {
-        return (privilege == AclPrivilege.SELECT && isPublic(relation, column))
-                || rights.has(RolePrivileges.table(relation, column), privilege, false);
+        return rights.has(RolePrivileges.table(relation, column), privilege, false);
     }
 }

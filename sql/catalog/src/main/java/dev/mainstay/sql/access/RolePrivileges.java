@@ -9,8 +9,8 @@ import dev.mainstay.sql.catalog.MaintainGrants;
 import dev.mainstay.sql.catalog.PgDatabase;
 import dev.mainstay.sql.catalog.Privileges;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.catalog.RestrictedFunctions;
 import dev.mainstay.sql.catalog.Routine;
+import dev.mainstay.sql.catalog.Shape18;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.kind.AclKind;
@@ -196,6 +196,9 @@ public final class RolePrivileges {
         if (target.acl != null) {
             return target.acl;
         }
+        if (SystemRelationGrants.covers(target)) {
+            return SystemRelationGrants.current(target, catalog);
+        }
         var grants = catalog.grants(target.catalog, target.object, target.column);
         return grants == null ? Privileges.defaults(target.kind, target.owner) : grants.list();
     }
@@ -209,7 +212,11 @@ public final class RolePrivileges {
                                 ? AclKind.SEQUENCE
                                 : AclKind.RELATION;
         return new Target(
-                BuiltInObjects.CLASS_RELATION, relation.oid(), column, kind, relation.owner());
+                BuiltInObjects.CLASS_RELATION,
+                Shape18.shownOid(relation.oid()),
+                SystemRelationGrants.storedColumn(relation, column),
+                kind,
+                relation.owner());
     }
 
     public static Target database(PgDatabase database) {
@@ -228,17 +235,6 @@ public final class RolePrivileges {
                 0,
                 AclKind.FUNCTION,
                 routine.owner());
-    }
-
-    /// Returns the target for one of the [RestrictedFunctions].
-    public static Target restrictedFunction(int oid, CatalogView catalog) {
-        return new Target(
-                BuiltInObjects.CLASS_PROCEDURE,
-                oid,
-                0,
-                AclKind.FUNCTION,
-                BuiltInObjects.SUPERUSER,
-                RestrictedFunctions.grants(oid, catalog).list());
     }
 
     public static Target schema(Namespace schema) {

@@ -182,7 +182,9 @@ public final class BuiltInObjects {
                         locale,
                         locale,
                         null,
-                        null));
+                        null,
+                        false,
+                        false));
         list.add(new Comment(CLASS_DATABASE, oid, 0, comment));
         if (isTemplate) {
             var grants =

@@ -54,7 +54,9 @@ public final class CatalogCodec {
                     to.number(g.catalog())
                             .number(g.object())
                             .number(g.column())
-                            .list(g.list(), CatalogCodec::grant);
+                            .list(g.list(), CatalogCodec::grant)
+                            .section()
+                            .flag(g.revokesPublic());
             case DefaultGrants g ->
                     to.number(g.role())
                             .number(g.namespace())
@@ -115,7 +117,8 @@ public final class CatalogCodec {
                             from.number(),
                             from.number(),
                             from.number(),
-                            from.list(CatalogCodec::grant));
+                            from.list(CatalogCodec::grant),
+                            from.flag());
             case CatalogPrefix.DEFAULT_GRANTS ->
                     new DefaultGrants(
                             from.number(),
@@ -154,7 +157,10 @@ public final class CatalogCodec {
                 .text(database.ctype())
                 .section()
                 .optional(database.icuLocale())
-                .optional(database.collatorVersion());
+                .optional(database.collatorVersion())
+                .section()
+                .flag(database.hasStems18())
+                .flag(database.areStemsChosen());
     }
 
     private static PgDatabase database(CatalogFieldReader from) {
@@ -168,7 +174,9 @@ public final class CatalogCodec {
                 from.text(),
                 from.text(),
                 from.optional(),
-                from.optional());
+                from.optional(),
+                from.flag(),
+                from.flag());
     }
 
     private static void role(CatalogFieldWriter to, Role role) {

@@ -1,13 +1,14 @@
 package dev.mainstay.sql.catalog;
 
-import java.util.HashSet;
-import java.util.Map;
-import java.util.HashMap;
 import static java.util.Objects.requireNonNull;
+
 import dev.mainstay.sql.kind.AclKind;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 
 /// ALTER DEFAULT PRIVILEGES: the initial grants on objects that `role` creates.
 ///
@@ -22,7 +23,8 @@ public record DefaultGrants(int role, int namespace, AclKind kind, List<Grants.G
 
     /// Returns the oid that `pg_default_acl` shows. No oid is stored, so it is a hash of the key.
     public int oid(CatalogView catalog) {
-        return requireNonNull(catalog.derived("oids of default privileges", () -> oids(catalog)).get(key()));
+        return requireNonNull(
+                catalog.derived("oids of default privileges", () -> oids(catalog)).get(key()));
     }
 
     private static Map<Key, Integer> oids(CatalogView catalog) {
@@ -30,7 +32,9 @@ public record DefaultGrants(int role, int namespace, AclKind kind, List<Grants.G
         var taken = new HashSet<Integer>();
         for (var object : catalog.objects(CatalogPrefix.DEFAULT_GRANTS)) {
             var grants = (DefaultGrants) object;
-            int oid = DerivedOids.columnDefault(grants.role * 65_599 + grants.namespace, grants.letter());
+            int oid =
+                    DerivedOids.columnDefault(
+                            grants.role * 65_599 + grants.namespace, grants.letter());
             while (!taken.add(oid)) {
                 oid++;
             }

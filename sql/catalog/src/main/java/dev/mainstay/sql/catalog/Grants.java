@@ -6,8 +6,15 @@ import java.util.List;
 
 /// The ACL of an object or of one of its columns. An object without one has the defaults of its
 /// kind.
-public record Grants(int catalog, int object, int column, List<Grant> list)
+///
+/// @param revokesPublic whether PUBLIC has lost its initial SELECT on a system relation. The list
+///   cannot tell, because releases up to 0.4 left that grant out of it
+public record Grants(int catalog, int object, int column, List<Grant> list, boolean revokesPublic)
         implements CatalogObject {
+
+    public Grants(int catalog, int object, int column, List<Grant> list) {
+        this(catalog, object, column, list, false);
+    }
 
     /// One ACL item, with privileges in PostgreSQL's letters, such as `arw`.
     ///

@@ -84,9 +84,11 @@ public final class MaintainGrants {
     }
 
     /// Removes the letter from the owner's own grant, so that an owner with all privileges has the
-    /// default ACL again. A grant option needs the letter.
+    /// default ACL again. A grant option needs the letter, and so does a grant without any other.
     public static Grant withoutOwners(Grant grant, int owner) {
-        return grant.isOwnOf(owner) && !grant.options().contains(MAINTAIN)
+        return grant.isOwnOf(owner)
+                        && !grant.options().contains(MAINTAIN)
+                        && !grant.privileges().equals(MAINTAIN)
                 ? grant.without(MAINTAIN + IMPLIED, "")
                 : grant;
     }

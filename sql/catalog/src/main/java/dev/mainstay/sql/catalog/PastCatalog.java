@@ -131,7 +131,8 @@ public final class PastCatalog {
         var any = old == null ? now : old;
         if (any instanceof Grants grants) {
             // Of the built-in objects, only a schema can be dropped.
-            if (CatalogKeys.isBuiltIn(grants.object())
+            if ((CatalogKeys.isBuiltIn(grants.object())
+                            || ExtensionMembers.owner(grants.object(), today) != null)
                     && grants.catalog() != BuiltInObjects.CLASS_NAMESPACE) {
                 return now;
             }

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// @param ctype LC_CTYPE as it was written, or [BuiltinLocales#UNICODE_FAST]; see
 ///   [CatalogView#ctypeIn]
 /// @param collatorVersion the collator's version when the database was created or refreshed
+/// @param hasStems18 whether text search has the stemmers of PostgreSQL 18, and not those of 15
+/// @param areStemsChosen whether the owner has set [#STEMMER_VERSION]
 @Copyable
 public record PgDatabase(
         int oid,
@@ -26,8 +28,17 @@ public record PgDatabase(
         String collate,
         String ctype,
         @Nullable String icuLocale,
-        @Nullable String collatorVersion)
+        @Nullable String collatorVersion,
+        boolean hasStems18,
+        boolean areStemsChosen)
         implements CatalogObject, PgDatabaseBuilder.With {
+
+    /// The setting that shows [#stemmerVersion].
+    public static final String STEMMER_VERSION = "ha.stemmer_version";
+
+    public String stemmerVersion() {
+        return hasStems18 ? "18" : "15";
+    }
 
     @Override
     public Key key() {

@@ -122,7 +122,9 @@ final class RelationCodec {
                 .flag(trigger.isDeferred())
                 .optional(trigger.oldTable())
                 .optional(trigger.newTable())
-                .flag(trigger.isInstead());
+                .flag(trigger.isInstead())
+                .section()
+                .flag(trigger.runsAsWriter());
     }
 
     private static Trigger trigger(CatalogFieldReader from) {
@@ -142,6 +144,7 @@ final class RelationCodec {
                 from.flag(),
                 from.optional(),
                 from.optional(),
+                from.flag(),
                 from.flag());
     }
 

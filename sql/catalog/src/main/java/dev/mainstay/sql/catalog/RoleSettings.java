@@ -4,6 +4,7 @@ import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// The settings that ALTER ROLE … SET and ALTER DATABASE … SET give new sessions; `database` or
 /// `role` is 0 for any. With `database` [#SYSTEM] they are those of ALTER SYSTEM, which apply to
@@ -28,6 +29,25 @@ public record RoleSettings(int database, int role, Map<String, String> values)
             }
         });
         return own;
+    }
+
+    /// Returns the value that ALTER DATABASE has stored or, for [#SYSTEM], ALTER SYSTEM; or null.
+    public static @Nullable String stored(CatalogView catalog, int database, String name) {
+        if (catalog.object(CatalogKeys.object(CatalogPrefix.ROLE_SETTINGS, database, 0))
+                instanceof RoleSettings settings) {
+            for (var setting : settings.values.entrySet()) {
+                if (setting.getKey().equalsIgnoreCase(name)) {
+                    return setting.getValue();
+                }
+            }
+        }
+        return null;
+    }
+
+    /// Returns a database's stored value, or else the cluster's, or null. No session can change it.
+    public static @Nullable String inDatabase(CatalogView catalog, int database, String name) {
+        var own = stored(catalog, database, name);
+        return own != null ? own : stored(catalog, SYSTEM, name);
     }
 
     @Override

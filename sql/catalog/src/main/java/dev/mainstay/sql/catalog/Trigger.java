@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// @param isConstraint whether it is a constraint trigger, which can be deferred
 /// @param oldTable the name of the OLD transition table, or null; likewise `newTable`
 /// @param isInstead whether it is a view's INSTEAD OF trigger
+/// @param runsAsWriter whether an AFTER trigger runs as the role whose write has queued it, as
+///   since PostgreSQL 18, and not as the role that is current when it fires
 @Copyable
 public record Trigger(
         int oid,
@@ -32,7 +34,8 @@ public record Trigger(
         boolean isDeferred,
         @Nullable String oldTable,
         @Nullable String newTable,
-        boolean isInstead)
+        boolean isInstead,
+        boolean runsAsWriter)
         implements TriggerBuilder.With {
 
     public static final int SUPPRESS_REDUNDANT_UPDATES = 1291;

@@ -128,6 +128,11 @@ public final class BuiltInProcedures {
                 .toList();
     }
 
+    /// Like [#all], with the functions of all built-in extensions, installed or not.
+    public static Collection<Procedure> withExtensions() {
+        return List.copyOf(BUILT_IN.byOid.values());
+    }
+
     private static Procedure procedure(Seed.Row row) {
         int oid = row.oid("oid");
         var modes = row.optional("proargmodes");

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.access.AccessControl;
+import dev.mainstay.sql.access.BuiltInFunctionGrants;
 import dev.mainstay.sql.access.RolePrivileges;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
@@ -100,6 +101,7 @@ public final class DdlPermissions {
     /// do for others.
     public void checkExecute(int function) {
         var catalog = ddl.view();
+        BuiltInFunctionGrants.check(function, catalog, user.oid());
         var routine = catalog.routine(function);
         if (routine != null) {
             AccessControl.checkExecute(catalog, user.oid(), routine);

@@ -5,8 +5,6 @@ import dev.mainstay.sql.analyze.TypeResolver;
 import dev.mainstay.sql.ast.ObjectStmt.ObjectWithArgs;
 import dev.mainstay.sql.ast.ObjectType;
 import dev.mainstay.sql.ast.TypeName;
-import dev.mainstay.sql.catalog.ExtensionMembers;
-import dev.mainstay.sql.catalog.RestrictedFunctions;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
@@ -82,23 +80,33 @@ public final class RoutineNames {
                                 .formatted(kind(type)));
     }
 
-    /// Returns the oid of the one of the [RestrictedFunctions] that a name means, or 0.
-    public int findRestricted(ObjectWithArgs object) {
+    /// Returns the oid of the built-in routine that a name means, or 0. A user's routine goes
+    /// first.
+    public int findBuiltIn(ObjectType type, ObjectWithArgs object) {
         var arguments = object.args();
         var types = arguments == null ? null : types(arguments);
+        if (!find(object.names(), types).isEmpty()) {
+            return 0;
+        }
         var path = ddl.routinePath(QualifiedName.of(object.names(), ddl.view()).schema());
         var found =
-                ProcedureCatalog.named(ddl.view(), object.names().getLast()).stream()
-                        .filter(known -> RestrictedFunctions.contains(known.oid()))
-                        .filter(known ->
-                                path.contains(
-                                        ExtensionMembers.namespace(known.oid(), 0, ddl.view())))
+                ProcedureCatalog.visible(ddl.view(), object.names().getLast(), path).stream()
+                        .filter(known -> covers(type, known.kind()))
                         .filter(known -> types == null || types.equals(known.argumentTypes()))
                         .toList();
         if (found.size() > 1) {
             throw ambiguous(ObjectType.FUNCTION, object);
         }
         return found.isEmpty() ? 0 : found.getFirst().oid();
+    }
+
+    /// Returns whether GRANT ON this type of object applies to a kind of routine.
+    public static boolean covers(ObjectType type, RoutineKind kind) {
+        return type == ObjectType.ROUTINE
+                || type
+                        == (kind == RoutineKind.PROCEDURE
+                                ? ObjectType.PROCEDURE
+                                : ObjectType.FUNCTION);
     }
 
     private static String kind(ObjectType type) {

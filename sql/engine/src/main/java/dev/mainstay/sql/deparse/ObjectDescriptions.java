@@ -88,7 +88,7 @@ public final class ObjectDescriptions {
 
     private String column(int oid, int number) {
         var relation = catalog.relation(oid);
-        return relation == null
+        return relation == null || number > Shape18.seen(relation, catalog).columns().size()
                 ? "column " + number + " of " + relation(oid)
                 : "column "
                         + Shape18.seen(relation, catalog).column(number).name()

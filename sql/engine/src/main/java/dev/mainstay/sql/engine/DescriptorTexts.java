@@ -99,7 +99,8 @@ final class DescriptorTexts implements StoredSqlDisplay, ObjectDescriber {
                 && relation.rowSecurity().policies().stream()
                         .anyMatch(policy -> policy.conditions().contains(sql))) {
             var query = Analyzer.forDefinitions(context()).readPolicyCondition(sql, relation);
-            return deparser(isPretty).expression(Objects.requireNonNull(query.where), relation);
+            return deparser(isPretty)
+                    .expression(Objects.requireNonNull(query.where), renamed(relation));
         }
         var partition = InheritanceTables.partitionOf(sql, env.catalog());
         var parent =
@@ -123,7 +124,7 @@ final class DescriptorTexts implements StoredSqlDisplay, ObjectDescriber {
                                     DdlExpressionKind.CHECK,
                                     column.type(),
                                     column.typmod());
-            return deparser(isPretty).expression(value, relation);
+            return deparser(isPretty).expression(value, renamed(relation));
         }
         try {
             // Defaults of parameters and expressions of an index are lists.
@@ -140,6 +141,20 @@ final class DescriptorTexts implements StoredSqlDisplay, ObjectDescriber {
                 default -> throw e;
             };
         }
+    }
+
+    /// Returns a relation with the names that it and its columns have in [#names].
+    private @Nullable Relation renamed(@Nullable Relation relation) {
+        var other = names == null || relation == null ? null : names.relation(relation.oid());
+        if (relation == null || other == null) {
+            return relation;
+        }
+        var columns = new ArrayList<>(relation.columns());
+        columns.replaceAll(column ->
+                other.column(column.number()).isDropped()
+                        ? column
+                        : column.withName(other.column(column.number()).name()));
+        return relation.withName(other.name()).withColumns(columns);
     }
 
     /// Returns the column that has this default or generation expression, or null if there is none

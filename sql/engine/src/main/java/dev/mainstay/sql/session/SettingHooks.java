@@ -1,5 +1,6 @@
 package dev.mainstay.sql.session;
 
+import dev.mainstay.sql.catalog.PgDatabase;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.Cluster;
@@ -67,6 +68,8 @@ public final class SettingHooks implements SessionSettings.Session {
                 var catalog = context.env.latestCatalog();
                 yield catalog.currentDatabase().shownCtype(catalog);
             }
+            case PgDatabase.STEMMER_VERSION ->
+                    context.env.latestCatalog().currentDatabase().stemmerVersion();
             case "archive_mode" -> onOff(!context.settings.get("ha.archive").isEmpty());
             case "max_connections" -> Integer.toString(context.node.limit());
             case "primary_conninfo" -> primary();

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.system;
 
-import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.access.RolePrivileges;
+import dev.mainstay.sql.access.SystemRelationGrants;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Grants;
 import dev.mainstay.sql.catalog.Grants.Grant;
@@ -8,6 +9,7 @@ import dev.mainstay.sql.catalog.MaintainGrants;
 import dev.mainstay.sql.catalog.Privileges;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.RoleKeys;
+import dev.mainstay.sql.catalog.Shape18;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.type.AclItem;
 import dev.mainstay.sql.type.Oids;
@@ -18,12 +20,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Builds values of type `aclitem` from grants.
 public final class AclItems {
-
-    /// The ACL that is shown for every system relation: PUBLIC may read it.
-    static final List<Grant> SYSTEM =
-            List.of(
-                    new Grant(BuiltInObjects.SUPERUSER, BuiltInObjects.SUPERUSER, "arwdDxt", ""),
-                    new Grant(0, BuiltInObjects.SUPERUSER, "r", ""));
 
     private AclItems() {}
 
@@ -74,5 +70,15 @@ public final class AclItems {
     /// Returns an object's ACL, or null if it has none stored.
     static @Nullable PgArray of(@Nullable Grants grants, CatalogView catalog) {
         return grants == null ? null : array(grants.list(), catalog);
+    }
+
+    /// Returns the ACL of a column in the session's shape, or null if it has none.
+    static @Nullable PgArray ofColumn(Relation relation, int column, CatalogView catalog) {
+        var target = RolePrivileges.table(Shape18.seen(relation, catalog), column);
+        if (!SystemRelationGrants.covers(target)) {
+            return of(catalog.grants(target.catalog(), target.object(), column), catalog);
+        }
+        var grants = SystemRelationGrants.current(target, catalog);
+        return grants.isEmpty() ? null : array(grants, catalog);
     }
 }

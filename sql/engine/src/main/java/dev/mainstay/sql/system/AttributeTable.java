@@ -148,7 +148,6 @@ final class AttributeTable {
                 column.dimensions(),
                 column.typmod(),
                 column.settings());
-        var grants = catalog.grants(BuiltInObjects.CLASS_RELATION, relation.oid(), column.number());
         var missing = column.isDropped() ? null : column.missing();
         var identity =
                 catalog.hasShape18()
@@ -169,7 +168,7 @@ final class AttributeTable {
                                 ? 0
                                 : InheritanceTree.columnSources(catalog, relation, name))
                 .oid(column.collation())
-                .value(AclItems.of(grants, catalog))
+                .value(AclItems.ofColumn(relation, column.number(), catalog))
                 .textArray(RelationTables.options(settings))
                 .nulls(1);
         request.add(

@@ -1,16 +1,22 @@
 package dev.mainstay.sql.system;
 
+import dev.mainstay.sql.access.BuiltInFunctionGrants;
+import dev.mainstay.sql.access.RolePrivileges;
+import dev.mainstay.sql.access.SystemRelationGrants;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Extension;
+import dev.mainstay.sql.catalog.ExtensionMembers;
 import dev.mainstay.sql.catalog.ExtensionMembership;
 import dev.mainstay.sql.catalog.Grants;
-import dev.mainstay.sql.catalog.RestrictedFunctions;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Shape18;
 import dev.mainstay.sql.extension.ExtensionFiles;
 import dev.mainstay.sql.extension.ExtensionFolders;
 import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.function.Extensions;
+import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import java.util.List;
@@ -66,10 +72,17 @@ final class ExtensionTables {
             var acl = AclItems.of(object, request.catalog());
             initialPrivileges(request, object.object(), object.catalog(), 'i', acl);
         }
-        for (int function : RestrictedFunctions.installed(request.catalog())) {
-            var acl = AclItems.of(RestrictedFunctions.initialGrants(function), request.catalog());
-            initialPrivileges(request, function, BuiltInObjects.CLASS_PROCEDURE, 'e', acl);
-        }
+        BuiltInFunctionGrants.initial()
+                .forEach((function, acl) -> {
+                    if (ProcedureCatalog.get(request.catalog(), function).namespace() != 0) {
+                        initialPrivileges(
+                                request,
+                                function,
+                                BuiltInObjects.CLASS_PROCEDURE,
+                                ExtensionMembers.find(function) == null ? 'i' : 'e',
+                                AclItems.array(acl, request.catalog()));
+                    }
+                });
         for (var extension : Extension.all(request.catalog())) {
             ExtensionMembership.of(request.catalog(), extension.oid()).stream()
                     .filter(one -> request.wants(1, one.member().object()))
@@ -78,12 +91,26 @@ final class ExtensionTables {
         }
         for (var relation : request.relationsWith(1)) {
             if (CatalogKeys.isBuiltIn(relation.oid())) {
-                initialPrivileges(
-                        request,
-                        relation.oid(),
-                        BuiltInObjects.CLASS_RELATION,
-                        'i',
-                        AclItems.ofRelation(AclItems.SYSTEM, relation, request));
+                initialPrivileges(request, Shape18.seen(relation, request.catalog()));
+            }
+        }
+    }
+
+    private static void initialPrivileges(SystemScan request, Relation relation) {
+        for (int column = 0; column <= relation.columns().size(); column++) {
+            var target = RolePrivileges.table(relation, column);
+            var acl = SystemRelationGrants.initial(target, request.catalog());
+            if (!acl.isEmpty() && request.wants(1, target.object())) {
+                request.add(
+                        new SystemRowBuilder(5)
+                                .oid(target.object())
+                                .oid(target.catalog())
+                                .int4(column)
+                                .letter('i')
+                                .value(
+                                        column == 0
+                                                ? AclItems.ofRelation(acl, relation, request)
+                                                : AclItems.array(acl, request.catalog())));
             }
         }
     }
@@ -270,12 +297,15 @@ final class ExtensionTables {
         }
 
         private static @Nullable Object[] withAcl(@Nullable Object[] row, CatalogView catalog) {
-            if (!(row[0] instanceof Long oid) || !RestrictedFunctions.contains(oid.intValue())) {
+            var grants =
+                    row[0] instanceof Long oid
+                            ? BuiltInFunctionGrants.current(oid.intValue(), catalog)
+                            : null;
+            if (grants == null) {
                 return row;
             }
-            var grants = RestrictedFunctions.grants(oid.intValue(), catalog);
             @Nullable Object[] changed = row.clone();
-            changed[row.length - 1] = AclItems.of(grants, catalog);
+            changed[row.length - 1] = AclItems.array(grants, catalog);
             return changed;
         }
     }

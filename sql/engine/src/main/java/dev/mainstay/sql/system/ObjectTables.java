@@ -1,15 +1,20 @@
 package dev.mainstay.sql.system;
 
 import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.catalog.Collation;
 import dev.mainstay.sql.catalog.Comment;
 import dev.mainstay.sql.catalog.DefaultGrants;
+import dev.mainstay.sql.catalog.PgDatabase;
 import dev.mainstay.sql.catalog.RoleSettings;
 import dev.mainstay.sql.kind.AclKind;
+import dev.mainstay.sql.setting.ServerVersion;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -127,10 +132,12 @@ final class ObjectTables {
 
     static void descriptions(SystemScan request) {
         var pinned = request.oid(1);
- var catalog = request.catalog();
- for (var comment : pinned == null ? BuiltInComments.all() : BuiltInComments.of(pinned)) {
-   if (catalog.object(comment.key()) == null) { description(request, comment); }
- }
+        var catalog = request.catalog();
+        for (var comment : pinned == null ? BuiltInComments.all() : BuiltInComments.of(pinned)) {
+            if (catalog.object(comment.key()) == null) {
+                description(request, comment);
+            }
+        }
         NotNullRows.comments(catalog, pinned).forEach(comment -> description(request, comment));
         for (var object :
                 pinned == null
@@ -170,9 +177,8 @@ final class ObjectTables {
     }
 
     static void settings(SystemScan request) {
-        for (var object : request.catalog().objects(CatalogPrefix.ROLE_SETTINGS)) {
-            if (object instanceof RoleSettings settings
-                    && settings.database() != RoleSettings.SYSTEM) {
+        for (var settings : withStemmers(request.catalog())) {
+            if (settings.database() != RoleSettings.SYSTEM) {
                 request.add(
                         new SystemRowBuilder(3)
                                 .oid(settings.database())
@@ -180,6 +186,31 @@ final class ObjectTables {
                                 .textArray(RelationTables.options(settings.values())));
             }
         }
+    }
+
+    /// Returns the stored settings, and the stemmers of each database whose reported version
+    /// implies others. So a dump that creates the database keeps its stemmers.
+    private static List<RoleSettings> withStemmers(CatalogView catalog) {
+        var all = new LinkedHashMap<List<Integer>, RoleSettings>();
+        for (var object : catalog.objects(CatalogPrefix.ROLE_SETTINGS)) {
+            var settings = (RoleSettings) object;
+            all.put(List.of(settings.database(), settings.role()), settings);
+        }
+        for (var database : catalog.databases()) {
+            var own = RoleSettings.stored(catalog, database.oid(), ServerVersion.SETTING);
+            var reported = RoleSettings.inDatabase(catalog, database.oid(), ServerVersion.SETTING);
+            if (database.allowsConnections()
+                    && (database.hasStems18() ? !"18".equals(own) : "18".equals(reported))) {
+                var key = List.of(database.oid(), 0);
+                var known = all.get(key);
+                var values =
+                        new LinkedHashMap<String, String>(
+                                known == null ? Map.of() : known.values());
+                values.put(PgDatabase.STEMMER_VERSION, database.stemmerVersion());
+                all.put(key, new RoleSettings(database.oid(), 0, values));
+            }
+        }
+        return List.copyOf(all.values());
     }
 
     static void defaultGrants(SystemScan request) {

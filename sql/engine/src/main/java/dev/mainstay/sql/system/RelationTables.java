@@ -1,5 +1,7 @@
 package dev.mainstay.sql.system;
 
+import dev.mainstay.sql.access.RolePrivileges;
+import dev.mainstay.sql.access.SystemRelationGrants;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.DerivedOids;
@@ -110,7 +112,8 @@ final class RelationTables {
                         .oid(hasRows ? 3 : 0)
                         .oid(hasRows ? 1 : 0);
         if (isSystem) {
-            cells.value(AclItems.ofRelation(AclItems.SYSTEM, relation, request));
+            var acl = SystemRelationGrants.current(RolePrivileges.table(relation, 0), catalog);
+            cells.value(AclItems.ofRelation(acl, relation, request));
         } else {
             cells.value(
                     grants == null ? null : AclItems.ofRelation(grants.list(), relation, request));

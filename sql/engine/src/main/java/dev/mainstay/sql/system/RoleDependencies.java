@@ -147,7 +147,7 @@ public final class RoleDependencies {
             }
         }
         for (var object : objects) {
-            if (object instanceof Grants(int kind, int oid, int column, var list)) {
+            if (object instanceof Grants(int kind, int oid, int column, var list, _)) {
                 int owner = owners.getOrDefault(new ObjectAddress(kind, oid, 0), 0);
                 addGrants(new ObjectAddress(kind, oid, column), owner, list);
             } else if (object instanceof DefaultGrants grants) {

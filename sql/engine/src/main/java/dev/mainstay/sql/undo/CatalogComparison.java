@@ -1,26 +1,26 @@
 package dev.mainstay.sql.undo;
 
-import dev.mainstay.sql.error.Interrupts;
-import dev.mainstay.sql.system.function.ObjectDefinitions;
-import dev.mainstay.sql.error.Notice;
-import dev.mainstay.sql.ddl.dependency.DropPlan;
-import dev.mainstay.sql.catalog.CatalogView;
-import java.util.TreeMap;
-import dev.mainstay.sql.catalog.ExtensionMembership;
-import dev.mainstay.sql.catalog.Relation;
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
-import java.util.LinkedHashSet;
 import dev.mainstay.sql.catalog.BuiltInObjects;
-import java.util.stream.Stream;
-import java.util.List;
-import dev.mainstay.sql.error.SqlException;
-import java.util.stream.Collectors;
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.ExtensionMembership;
 import dev.mainstay.sql.catalog.ObjectAddress;
-import dev.mainstay.sql.system.ObjectDependencies;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.ddl.dependency.DropPlan;
 import dev.mainstay.sql.deparse.ObjectDescriptions;
+import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.error.Notice;
+import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.system.ObjectDependencies;
+import dev.mainstay.sql.system.function.ObjectDefinitions;
 import dev.mainstay.sql.undo.TableParts.Part;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The last step of every undo: compares today's catalog with a past one, and warns of each
 /// difference in the restored tables and in the objects that depended on them.
@@ -46,7 +46,9 @@ final class CatalogComparison {
         var before = withDependents(past, tables);
         var restored = tables.stream().map(Relation::oid).collect(Collectors.toSet());
         var relations = new TreeMap<Integer, Relation>();
-        before.forEach(object -> past.relationsMentioning(object.object()).forEach(one -> relations.put(one.oid(), one)));
+        before.forEach(object ->
+                past.relationsMentioning(object.object())
+                        .forEach(one -> relations.put(one.oid(), one)));
         relations.values().forEach(old -> compare(old, restored.contains(old.oid()), before));
         reportOtherObjects(tables, before);
     }
@@ -56,7 +58,9 @@ final class CatalogComparison {
         for (var table : tables) {
             var address = ObjectDependencies.relation(table.oid(), 0);
             if (!found.contains(address)) {
-                found.addAll(new DropPlan(catalog, extensionOf(catalog, table)).collect(List.of(address)));
+                found.addAll(
+                        new DropPlan(catalog, extensionOf(catalog, table))
+                                .collect(List.of(address)));
             }
         }
         return found;
@@ -80,7 +84,8 @@ final class CatalogComparison {
             warnOfLoss(new ObjectDescriptions(past).of(ObjectDependencies.relation(old.oid(), 0)));
             return;
         }
-        var place = " of %s %s".formatted(ObjectDescriptions.kind(now), UndoContext.name(today, now));
+        var place =
+                " of %s %s".formatted(ObjectDescriptions.kind(now), UndoContext.name(today, now));
         var unmatched = TableParts.of(context, today, now);
         for (var part : TableParts.of(context, past, old)) {
             var successor = successor(part, unmatched);
@@ -90,34 +95,54 @@ final class CatalogComparison {
             }
         }
         if (isRestored) {
-            unmatched.forEach(part -> context.env().sendNotice(Notice.notice(part.label() + place + " did not exist at that time")));
+            unmatched.forEach(part ->
+                    context.env()
+                            .sendNotice(
+                                    Notice.notice(
+                                            part.label() + place + " did not exist at that time")));
         }
     }
 
     private void compare(Part old, @Nullable Part now, String place) {
         if (now == null) {
-            context.warn(new SqlException(SqlState.WARNING, old.label() + place + " does not come back")
-                    .withDetail("It was: " + definition(old, past, past)));
+            context.warn(
+                    new SqlException(SqlState.WARNING, old.label() + place + " does not come back")
+                            .withDetail("It was: " + definition(old, past, past)));
         } else if (!old.stored().equals(now.stored())) {
             var was = definition(old, past, past);
             var is = definition(now, today, today);
             if (!was.equals(is) && !definition(old, past, names()).equals(is)) {
-                context.warn(new SqlException(SqlState.WARNING, now.label() + place + " is not as it was")
-                        .withDetail("It was: " + was + "\nIt is: " + is));
+                context.warn(
+                        new SqlException(
+                                        SqlState.WARNING, now.label() + place + " is not as it was")
+                                .withDetail("It was: " + was + "\nIt is: " + is));
             }
         }
     }
 
     private static @Nullable Part successor(Part old, List<Part> parts) {
         return Stream.concat(
-                        parts.stream().filter(one -> old.address() != null && old.address().equals(one.address())),
+                        parts.stream()
+                                .filter(one ->
+                                        old.address() != null
+                                                && old.address().equals(one.address())),
                         parts.stream().filter(one -> old.label().equals(one.label())))
-                .findFirst().orElse(null);
+                .findFirst()
+                .orElse(null);
     }
 
     private String definition(Part part, CatalogView own, CatalogView ofNames) {
         var texts = context.env().engine().storedSql().withNamesOf(ofNames);
-        return context.under(own, () -> part.definition().apply(new ObjectDefinitions(ofNames, texts)));
+        try {
+            return context.under(
+                    own, () -> part.definition().apply(new ObjectDefinitions(ofNames, texts)));
+        } catch (SqlException e) {
+            if (e.isOfSessionOrNode()) {
+                throw e;
+            }
+            // A definition that cannot be shown must not keep the rows from coming back.
+            return "unknown (" + e.getMessage() + ")";
+        }
     }
 
     private CatalogView names() {
@@ -129,16 +154,25 @@ final class CatalogComparison {
 
     /// Reports the dropped dependents that are no part of a relation, and have no namesake today.
     private void reportOtherObjects(List<Relation> tables, Set<ObjectAddress> before) {
-        var dropped = before.stream().filter(one -> isIndependent(one, past) && !exists(one)).toList();
+        var dropped =
+                before.stream().filter(one -> isIndependent(one, past) && !exists(one)).toList();
         if (dropped.isEmpty()) {
             return;
         }
-        var successors = tables.stream().flatMap(old -> Stream.ofNullable(UndoContext.counterpart(old, past, today))).toList();
-        var present = withDependents(today, successors).stream().filter(one -> isIndependent(one, today))
-                .map(new ObjectDescriptions(today)::of).collect(Collectors.toSet());
+        var successors =
+                tables.stream()
+                        .flatMap(
+                                old -> Stream.ofNullable(UndoContext.counterpart(old, past, today)))
+                        .toList();
+        var present =
+                withDependents(today, successors).stream()
+                        .filter(one -> isIndependent(one, today))
+                        .map(new ObjectDescriptions(today)::of)
+                        .collect(Collectors.toSet());
         for (var object : dropped) {
             var description = new ObjectDescriptions(past).of(object);
-            if (!present.contains(description) && !present.contains(new ObjectDescriptions(names()).of(object))) {
+            if (!present.contains(description)
+                    && !present.contains(new ObjectDescriptions(names()).of(object))) {
                 warnOfLoss(description);
             }
         }
@@ -147,19 +181,27 @@ final class CatalogComparison {
     /// Returns whether an object is neither a relation nor a part of a relation.
     private static boolean isIndependent(ObjectAddress object, CatalogView catalog) {
         return switch (object.catalog()) {
-            case BuiltInObjects.CLASS_RELATION, BuiltInObjects.CLASS_TRIGGER, BuiltInObjects.CLASS_POLICY, ObjectDependencies.CLASS_DEFAULT, ObjectDependencies.CLASS_RULE -> false;
-            case BuiltInObjects.CLASS_CONSTRAINT -> catalog.relationsMentioning(object.object()).isEmpty();
+            case BuiltInObjects.CLASS_RELATION,
+                    BuiltInObjects.CLASS_TRIGGER,
+                    BuiltInObjects.CLASS_POLICY,
+                    ObjectDependencies.CLASS_DEFAULT,
+                    ObjectDependencies.CLASS_RULE ->
+                    false;
+            case BuiltInObjects.CLASS_CONSTRAINT ->
+                    catalog.relationsMentioning(object.object()).isEmpty();
             case BuiltInObjects.CLASS_TYPE -> catalog.userType(object.object()) != null;
             default -> true;
         };
     }
 
     private boolean exists(ObjectAddress object) {
-        return ObjectDependencies.around(object.object(), today).stream().anyMatch(edge -> edge.dependent().equals(object));
+        return ObjectDependencies.around(object.object(), today).stream()
+                .anyMatch(edge -> edge.dependent().equals(object));
     }
 
     private void warnOfLoss(String object) {
-        context.warn(new SqlException(SqlState.WARNING, object + " does not come back")
-                .withHint("pg_dump prints its definition under ha.as_of."));
+        context.warn(
+                new SqlException(SqlState.WARNING, object + " does not come back")
+                        .withHint("pg_dump prints its definition under ha.as_of."));
     }
 }

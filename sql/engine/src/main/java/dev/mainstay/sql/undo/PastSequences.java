@@ -1,17 +1,15 @@
 package dev.mainstay.sql.undo;
 
-import java.util.Set;
-import dev.mainstay.sql.type.Oids;
-import dev.mainstay.sql.type.IdentifierQuoting;
 import static java.util.Objects.requireNonNull;
 
-import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.service.Sequences;
+import dev.mainstay.sql.type.IdentifierQuoting;
+import dev.mainstay.sql.type.Oids;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Set;
 
 /// Keeps sequences from giving out the values of rows that have come back.
 record PastSequences(UndoContext context, CatalogView past) {
@@ -22,7 +20,6 @@ record PastSequences(UndoContext context, CatalogView past) {
                 .filter(one -> one.sequence() != null && one.sequence().ownerTable() == table.oid())
                 .toList();
     }
-
 
     /// Gives a new sequence the position of a past one.
     void restore(Relation old, Relation now) {
@@ -53,16 +50,29 @@ record PastSequences(UndoContext context, CatalogView past) {
     }
 
     /// Advances a sequence that did not fill the column at that time.
-    private void advanceReplacement(Relation sequence, Set<Relation> former, Relation table, Column column) {
+    private void advanceReplacement(
+            Relation sequence, Set<Relation> former, Relation table, Column column) {
         former.forEach(one -> advance(sequence, state(one)));
-        if (former.isEmpty() && Set.of(Oids.INT2, Oids.INT4, Oids.INT8).contains(context.today().baseOid(column.type()))) {
+        if (former.isEmpty()
+                && Set.of(Oids.INT2, Oids.INT4, Oids.INT8)
+                        .contains(context.today().baseOid(column.type()))) {
             var definition = requireNonNull(sequence.sequence());
-            var query = "SELECT pg_catalog.%s(%s) FROM %s".formatted(definition.increment() > 0 ? "max" : "min", IdentifierQuoting.quote(column.name()), UndoContext.name(context.today(), table));
-            context.statements().run(query, row -> {
-                if (row[0] instanceof Number last) {
-                    advance(sequence, new Sequences.State(last.longValue(), 0, true));
-                }
-            });
+            var query =
+                    "SELECT pg_catalog.%s(%s) FROM %s"
+                            .formatted(
+                                    definition.increment() > 0 ? "max" : "min",
+                                    IdentifierQuoting.quote(column.name()),
+                                    UndoContext.name(context.today(), table));
+            context.statements()
+                    .run(
+                            query,
+                            row -> {
+                                if (row[0] instanceof Number last) {
+                                    advance(
+                                            sequence,
+                                            new Sequences.State(last.longValue(), 0, true));
+                                }
+                            });
         }
     }
 

@@ -1,10 +1,11 @@
 package dev.mainstay.sql.undo;
 
-import dev.mainstay.sql.service.StoredSqlDisplay;
+import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.RowSecurity;
+import dev.mainstay.sql.service.StoredSqlDisplay;
 import java.util.stream.Collectors;
-import dev.mainstay.sql.catalog.CatalogView;
+
 /// Writes the clauses of CREATE POLICY.
 final class PolicyText {
 
@@ -19,7 +20,11 @@ final class PolicyText {
     }
 
     /// Returns all that follows the table's name.
-    static String clauses(RowSecurity.Policy policy, Relation table, CatalogView catalog, StoredSqlDisplay texts) {
+    static String clauses(
+            RowSecurity.Policy policy,
+            Relation table,
+            CatalogView catalog,
+            StoredSqlDisplay texts) {
         var kind = policy.isPermissive() ? "PERMISSIVE" : "RESTRICTIVE";
         var sql = "AS %s FOR %s TO %s".formatted(kind, policy.command(), roles(policy, catalog));
         if (policy.using() != null) {

@@ -13,7 +13,6 @@ import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.StatementMemory;
 import dev.mainstay.sql.table.rewrite.RowRewind;
@@ -64,7 +63,13 @@ final class Rewind {
         var kept = new KeptRows(context);
         tables.values().forEach(table -> checkSubscribers(table, kept));
         write();
- new CatalogComparison(context, past.catalog()).report(tables.values().stream().flatMap(table -> UndoContext.withPartitions(past.catalog(), table.old).stream()).toList());
+        new CatalogComparison(context, past.catalog())
+                .report(
+                        tables.values().stream()
+                                .flatMap(table ->
+                                        UndoContext.withPartitions(past.catalog(), table.old)
+                                                .stream())
+                                .toList());
     }
 
     /// Subscribers have kept the rows of a dropped table or partition, and must not get them again.
@@ -177,7 +182,7 @@ final class Rewind {
 
     private void finish(Versions table, PastRows rows, RowRewind.Counts counts) {
         new PastSequences(context, past.catalog()).advanceAll(table.old, table.now);
-var message =
+        var message =
                 "table \"%s\": %d inserted, %d updated, %d deleted"
                         .formatted(
                                 table.now.name(),
@@ -185,8 +190,7 @@ var message =
                                 counts.updated(),
                                 counts.deleted());
         context.env().sendNotice(Notice.notice(message));
-        
+
         rows.changedGeneratedColumns().forEach(context::warn);
     }
-
 }

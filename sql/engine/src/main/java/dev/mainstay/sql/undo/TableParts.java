@@ -1,24 +1,26 @@
 package dev.mainstay.sql.undo;
 
-import dev.mainstay.sql.catalog.Column;
-import dev.mainstay.sql.kind.TriggerFiring;
-import dev.mainstay.sql.system.function.ObjectDefinitions;
-import dev.mainstay.sql.catalog.Index;
-import dev.mainstay.sql.kind.IdentityKind;
-import dev.mainstay.sql.catalog.CatalogView;
-import java.util.ArrayList;
-import dev.mainstay.sql.catalog.Trigger;
-import dev.mainstay.sql.catalog.Constraint;
-import dev.mainstay.sql.catalog.Relation;
-import org.jspecify.annotations.Nullable;
-import java.util.function.Function;
-import dev.mainstay.sql.catalog.BuiltInObjects;
-import dev.mainstay.sql.catalog.RowSecurity;
-import java.util.List;
-import dev.mainstay.sql.system.ObjectDependencies;
-import dev.mainstay.sql.catalog.ObjectAddress;
-import java.util.stream.Collectors;
 import static java.util.Objects.requireNonNull;
+
+import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Column;
+import dev.mainstay.sql.catalog.Constraint;
+import dev.mainstay.sql.catalog.Index;
+import dev.mainstay.sql.catalog.ObjectAddress;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.RowSecurity;
+import dev.mainstay.sql.catalog.Trigger;
+import dev.mainstay.sql.kind.IdentityKind;
+import dev.mainstay.sql.kind.TriggerFiring;
+import dev.mainstay.sql.system.ObjectDependencies;
+import dev.mainstay.sql.system.function.ObjectDefinitions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
 /// Lists the parts and properties of a relation in one catalog, for [CatalogComparison].
 final class TableParts {
 
@@ -26,7 +28,11 @@ final class TableParts {
     /// @param label such as `policy "mine"`
     /// @param stored equal for two versions of a part only if the part has not changed
     /// @param definition a text without oids. It must be computed under the relation's catalog
-    record Part(@Nullable ObjectAddress address, String label, Object stored, Function<ObjectDefinitions, String> definition) {}
+    record Part(
+            @Nullable ObjectAddress address,
+            String label,
+            Object stored,
+            Function<ObjectDefinitions, String> definition) {}
 
     private final UndoContext context;
     private final CatalogView catalog;
@@ -50,18 +56,32 @@ final class TableParts {
         return found.parts;
     }
 
-    private void add(ObjectAddress address, String kind, String name, Object stored, Function<ObjectDefinitions, String> definition) {
+    private void add(
+            ObjectAddress address,
+            String kind,
+            String name,
+            Object stored,
+            Function<ObjectDefinitions, String> definition) {
         parts.add(new Part(address, kind + " \"" + name + "\"", stored, definition));
     }
 
     private void addColumn(Column column) {
-        add(ObjectDependencies.relation(table.oid(), column.number()), "column", column.name(), column,
-                sql -> context.typeName(sql.catalog(), column.type(), column.typmod())
-                        + (column.rejectsNull() ? " NOT NULL" : "")
-                        + (column.identity() == IdentityKind.NONE ? "" : " IDENTITY"));
+        add(
+                ObjectDependencies.relation(table.oid(), column.number()),
+                "column",
+                column.name(),
+                column,
+                sql ->
+                        context.typeName(sql.catalog(), column.type(), column.typmod())
+                                + (column.rejectsNull() ? " NOT NULL" : "")
+                                + (column.identity() == IdentityKind.NONE ? "" : " IDENTITY"));
         var text = column.defaultText();
         if (text != null) {
-            add(ObjectDependencies.columnDefault(table, column.number()), column.isGenerated() ? "expression of column" : "default of column", column.name(), text,
+            add(
+                    ObjectDependencies.columnDefault(table, column.number()),
+                    column.isGenerated() ? "expression of column" : "default of column",
+                    column.name(),
+                    text,
                     sql -> sql.texts().nodeTree(text, table, false));
         }
     }
@@ -69,22 +89,37 @@ final class TableParts {
     /// Leaves out the foreign keys that the engine derives and names for partitions.
     private void addConstraint(Constraint constraint) {
         if (constraint.foreign() == null || table.inheritance().parentPart(constraint.oid()) == 0) {
-            add(new ObjectAddress(BuiltInObjects.CLASS_CONSTRAINT, constraint.oid(), 0), "constraint", constraint.name(), constraint.withExpression(null),
+            add(
+                    new ObjectAddress(BuiltInObjects.CLASS_CONSTRAINT, constraint.oid(), 0),
+                    "constraint",
+                    constraint.name(),
+                    constraint.withExpression(null),
                     sql -> sql.constraint(table, constraint));
         }
     }
 
     private void addIndex(Index index) {
         if (table.constraintOf(index) == null) {
-            add(ObjectDependencies.relation(index.oid(), 0), index.isValid() ? "index" : "invalid index", index.name(), index.oid(),
+            add(
+                    ObjectDependencies.relation(index.oid(), 0),
+                    index.isValid() ? "index" : "invalid index",
+                    index.name(),
+                    index.oid(),
                     sql -> sql.index(named(sql), index));
         }
     }
 
     private void addTrigger(Trigger trigger) {
-        add(new ObjectAddress(BuiltInObjects.CLASS_TRIGGER, trigger.oid(), 0), "trigger", trigger.name(), trigger,
-                sql -> sql.trigger(named(sql), trigger)
-                        + (trigger.enabled() == TriggerFiring.ORIGIN ? "" : " (" + trigger.enabled() + ")"));
+        add(
+                new ObjectAddress(BuiltInObjects.CLASS_TRIGGER, trigger.oid(), 0),
+                "trigger",
+                trigger.name(),
+                trigger,
+                sql ->
+                        sql.trigger(named(sql), trigger)
+                                + (trigger.enabled() == TriggerFiring.ORIGIN
+                                        ? ""
+                                        : " (" + trigger.enabled() + ")"));
     }
 
     private Relation named(ObjectDefinitions sql) {
@@ -93,13 +128,20 @@ final class TableParts {
     }
 
     private void addPolicy(RowSecurity.Policy policy) {
-        add(policy.address(), "policy", policy.name(), policy,
+        add(
+                policy.address(),
+                "policy",
+                policy.name(),
+                policy,
                 sql -> PolicyText.clauses(policy, table, catalog, sql.texts()));
     }
 
     private void addProperties() {
         var security = table.rowSecurity();
-        addProperty("row level security", (security.isEnabled() ? "enabled" : "disabled") + (security.isForced() ? " and forced" : ""));
+        addProperty(
+                "row level security",
+                (security.isEnabled() ? "enabled" : "disabled")
+                        + (security.isForced() ? " and forced" : ""));
         addProperty("replica identity", table.replicaIdentity().kind().name());
         addProperty("owner", GrantScript.role(catalog, table.owner()));
         addProperty("persistence", table.isUnlogged() ? "UNLOGGED" : "LOGGED");
@@ -109,9 +151,19 @@ final class TableParts {
         addProperty("extension membership", extension == null ? null : extension.name());
         var parents = table.inheritance().parents();
         if (!parents.isEmpty()) {
-            parts.add(new Part(null, "parent", parents, sql -> parents.stream()
-                    .map(oid -> UndoContext.name(sql.catalog(), requireNonNull(sql.catalog().relation(oid))))
-                    .collect(Collectors.joining(", "))));
+            parts.add(
+                    new Part(
+                            null,
+                            "parent",
+                            parents,
+                            sql ->
+                                    parents.stream()
+                                            .map(oid ->
+                                                    UndoContext.name(
+                                                            sql.catalog(),
+                                                            requireNonNull(
+                                                                    sql.catalog().relation(oid))))
+                                            .collect(Collectors.joining(", "))));
         }
     }
 

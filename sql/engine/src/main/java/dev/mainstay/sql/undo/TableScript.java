@@ -1,6 +1,5 @@
 package dev.mainstay.sql.undo;
 
-import dev.mainstay.sql.catalog.ExtendedStatistics;
 import static dev.mainstay.sql.type.IdentifierQuoting.quote;
 import static java.util.Objects.requireNonNull;
 
@@ -9,6 +8,7 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Constraint;
+import dev.mainstay.sql.catalog.ExtendedStatistics;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.NotNullConstraint;
@@ -420,7 +420,12 @@ final class TableScript {
             } else {
                 boolean isUsual = trigger.enabled() == TriggerFiring.ORIGIN;
                 var firing = isUsual ? "" : "; " + firing(trigger);
-                steps.add(definitions.trigger(named, trigger) + firing + comment);
+                steps.add(
+                        underRules(
+                                        trigger.runsAsWriter() ? 18 : 15,
+                                        definitions.trigger(named, trigger))
+                                + firing
+                                + comment);
             }
         }
         return steps;
@@ -455,7 +460,11 @@ final class TableScript {
             return "";
         }
         var object = "POLICY " + quote(policy.name()) + " ON " + name;
-        return "CREATE " + object + " " + PolicyText.clauses(policy, table, today, texts) + comment(past, object, BuiltInObjects.CLASS_POLICY, policy.oid(), 0);
+        return "CREATE "
+                + object
+                + " "
+                + PolicyText.clauses(policy, table, today, texts)
+                + comment(past, object, BuiltInObjects.CLASS_POLICY, policy.oid(), 0);
     }
 
     List<String> statistics() {
@@ -463,7 +472,9 @@ final class TableScript {
     }
 
     private String statistics(ExtendedStatistics old) {
-        var object = "STATISTICS " + UndoContext.name(definitions.catalog(), old.namespace(), old.name());
+        var object =
+                "STATISTICS "
+                        + UndoContext.name(definitions.catalog(), old.namespace(), old.name());
         return definitions.statistics(named, old)
                 + "; ALTER %s SET STATISTICS %d".formatted(object, old.target())
                 + comment(past, object, ExtendedStatistics.CLASS, old.oid(), 0)

@@ -1,12 +1,12 @@
 package dev.mainstay.sql.undo;
 
-import dev.mainstay.sql.catalog.InheritanceTree;
 import static java.util.Objects.requireNonNull;
 
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogSnapshot;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Column;
+import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.PastCatalog;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.Notice;
@@ -139,7 +139,9 @@ record UndoContext(Env env, StoredTables tables, Statements statements) {
     }
 
     static List<Relation> withPartitions(CatalogView catalog, Relation table) {
-        return table.isPartitioned() ? InheritanceTree.withDescendants(catalog, table) : List.of(table);
+        return table.isPartitioned()
+                ? InheritanceTree.withDescendants(catalog, table)
+                : List.of(table);
     }
 
     static List<Column> columns(Relation relation) {

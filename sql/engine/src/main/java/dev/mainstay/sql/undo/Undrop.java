@@ -1,6 +1,5 @@
 package dev.mainstay.sql.undo;
 
-import java.util.TreeMap;
 import static dev.mainstay.sql.type.IdentifierQuoting.quote;
 import static java.util.Objects.requireNonNull;
 
@@ -18,10 +17,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -72,13 +71,18 @@ final class Undrop {
         step(TableScript::triggers, this::attempt);
         step(TableScript::rowSecurity, this::require);
         step(TableScript::publications, this::attempt);
-step(TableScript::statistics, this::runOrWarn);
+        step(TableScript::statistics, this::runOrWarn);
         tables.values().forEach(this::restoreGrants);
         tables.values().forEach(one -> new UsedObjects(context, one).check());
         var kept = new KeptRows(context);
         tables.values().forEach(one -> checkSubscribers(one, kept));
         tables.values().forEach(this::advanceSequences);
- tables.values().stream().collect(Collectors.groupingBy(DroppedTable::revision, TreeMap::new, Collectors.toList())).values().forEach(this::compare);
+        tables.values().stream()
+                .collect(
+                        Collectors.groupingBy(
+                                DroppedTable::revision, TreeMap::new, Collectors.toList()))
+                .values()
+                .forEach(this::compare);
     }
 
     private void add(DroppedTable dropped, Map<Integer, DroppedTable> found) {
@@ -174,7 +178,10 @@ step(TableScript::statistics, this::runOrWarn);
 
     /// Runs SQL for a part without which the table has all its rows, and shows them to nobody new.
     private void attempt(String sql) {
-        if (skipsErrors) { runOrWarn(sql); return; }
+        if (skipsErrors) {
+            runOrWarn(sql);
+            return;
+        }
         try {
             require(sql);
         } catch (SqlException e) {
@@ -301,11 +308,10 @@ step(TableScript::statistics, this::runOrWarn);
         }
     }
 
-
-
     private void advanceSequences(DroppedTable dropped) {
         try {
-            new PastSequences(context, dropped.past().catalog()).advanceAll(dropped.table(), dropped.successor(context));
+            new PastSequences(context, dropped.past().catalog())
+                    .advanceAll(dropped.table(), dropped.successor(context));
         } catch (SqlException e) {
             if (e.isOfSessionOrNode()) {
                 throw e;
@@ -316,6 +322,7 @@ step(TableScript::statistics, this::runOrWarn);
 
     /// @param together tables that one transaction has dropped
     private void compare(List<DroppedTable> together) {
-        new CatalogComparison(context, together.getFirst().past().catalog()).report(together.stream().map(DroppedTable::table).toList());
+        new CatalogComparison(context, together.getFirst().past().catalog())
+                .report(together.stream().map(DroppedTable::table).toList());
     }
 }

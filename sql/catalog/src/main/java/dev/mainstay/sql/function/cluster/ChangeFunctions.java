@@ -35,7 +35,6 @@ public final class ChangeFunctions {
     }
 
     private static Object erase(CallSite call, @Nullable Object[] arguments) {
-        MemberFunctions.checkMayChange(call, "erase_history");
         if ("on".equals(call.env().setting("transaction_read_only"))) {
             throw new SqlException(
                     SqlState.READ_ONLY_SQL_TRANSACTION,

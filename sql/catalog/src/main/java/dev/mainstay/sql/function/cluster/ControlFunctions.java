@@ -2,7 +2,6 @@ package dev.mainstay.sql.function.cluster;
 
 import static dev.mainstay.sql.function.cluster.MemberFunctions.cluster;
 
-import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
@@ -32,7 +31,6 @@ public final class ControlFunctions {
 
     private static final int DEFAULT_TABLESPACE = 1663;
     private static final int GLOBAL_TABLESPACE = 1664;
-    private static final int MONITOR = 3373;
     private static final int CONTROL_VERSION = 1300;
     private static final int CATALOG_VERSION = 202_209_061;
 
@@ -59,7 +57,6 @@ public final class ControlFunctions {
     }
 
     private static Iterator<@Nullable Object> logFiles(CallSite call) {
-        requireMonitor(call, "pg_ls_waldir");
         var rows = new ArrayList<@Nullable Object>();
         for (var file : cluster(call).logFiles()) {
             rows.add(fileRow(file.name(), file.size(), file.micros()));
@@ -69,7 +66,6 @@ public final class ControlFunctions {
 
     /// Lists the node's open temporary files. As in PostgreSQL, both tablespaces share them.
     private static Iterator<@Nullable Object> tempFiles(CallSite call, long tablespace) {
-        requireMonitor(call, "pg_ls_tmpdir");
         if (tablespace != DEFAULT_TABLESPACE && tablespace != GLOBAL_TABLESPACE) {
             throw new SqlException(
                     SqlState.UNDEFINED_OBJECT,
@@ -85,12 +81,6 @@ public final class ControlFunctions {
                             Timestamps.UNIX_EPOCH + seconds * Timestamps.SECOND));
         }
         return rows.iterator();
-    }
-
-    private static void requireMonitor(CallSite call, String function) {
-        if (!call.env().session().identity().isMemberOf(MONITOR)) {
-            throw SqlErrors.denied("permission denied for function " + function);
-        }
     }
 
     private static PgRecord fileRow(String name, long size, long micros) {

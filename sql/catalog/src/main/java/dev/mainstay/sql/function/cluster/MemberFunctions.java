@@ -29,19 +29,13 @@ public final class MemberFunctions {
                 .one("ha_remove_member", MemberFunctions::remove)
                 .two("ha_replace_member", MemberFunctions::replace)
                 .many("ha_alter_node", MemberFunctions::alter)
-                .zero("pg_reload_conf", MemberFunctions::reload)
+                .zero("pg_reload_conf", _ -> true)
                 .one("ha_can_fail", (call, name) -> canFail(call, String.valueOf(name)))
                 .rows("ha_verify_replicas", (call, _) -> verify(call));
     }
 
     static Cluster cluster(CallSite call) {
         return call.env().engine().cluster();
-    }
-
-    static void checkMayChange(CallSite call, String function) {
-        if (!call.env().session().identity().isSuperuser()) {
-            throw SqlErrors.denied("permission denied for function " + function);
-        }
     }
 
     /// Called before the change, because a change that times out may still take effect.
@@ -63,7 +57,6 @@ public final class MemberFunctions {
         if (arguments[0] == null || arguments[1] == null) {
             return null;
         }
-        checkMayChange(call, "add_member");
         var role = String.valueOf(arguments[1]);
         if (role.equals("witness")) {
             throw SqlException.unsupported("a member that votes and holds no data");
@@ -90,7 +83,6 @@ public final class MemberFunctions {
     }
 
     private static Object promote(CallSite call, @Nullable Object name) {
-        checkMayChange(call, "promote_member");
         var node = member(call, String.valueOf(name));
         if (node.votes()) {
             throw SqlErrors.wrongState("member \"" + node.name() + "\" is a voter already");
@@ -101,7 +93,6 @@ public final class MemberFunctions {
     }
 
     private static Object remove(CallSite call, @Nullable Object name) {
-        checkMayChange(call, "remove_member");
         var given = String.valueOf(name);
         var cluster = cluster(call);
         var member = cluster.announced().contains(given) ? given : member(call, given).name();
@@ -111,7 +102,6 @@ public final class MemberFunctions {
     }
 
     private static Object replace(CallSite call, @Nullable Object name, @Nullable Object address) {
-        checkMayChange(call, "replace_member");
         if (name == null) {
             throw SqlErrors.nullNotAllowed("the name of a member must not be null");
         }
@@ -120,19 +110,12 @@ public final class MemberFunctions {
     }
 
     private static Object alter(CallSite call, @Nullable Object[] arguments) {
-        checkMayChange(call, "alter_node");
         if (!(arguments[0] instanceof String name && arguments[1] instanceof String setting)) {
             throw SqlErrors.nullNotAllowed(
                     "the names of a member and of a setting must not be null");
         }
         call.env().session().memberSettings().set(name, setting, (String) arguments[2]);
         return "";
-    }
-
-    /// Nothing needs reloading: settings are in the catalog, which the statement has just read.
-    private static Object reload(CallSite call) {
-        checkMayChange(call, "pg_reload_conf");
-        return true;
     }
 
     /// Returns true if the members that respond now would still be a majority without this one.
@@ -150,7 +133,6 @@ public final class MemberFunctions {
     }
 
     private static Iterator<@Nullable Object> verify(CallSite call) {
-        checkMayChange(call, "verify_replicas");
         var types =
                 List.of(
                         Types.get(Oids.TEXT),

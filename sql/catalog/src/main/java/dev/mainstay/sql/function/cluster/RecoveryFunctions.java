@@ -73,8 +73,6 @@ public final class RecoveryFunctions {
     }
 
     private static Object pause(CallSite call, boolean isPaused) {
-        MemberFunctions.checkMayChange(
-                call, isPaused ? "pg_wal_replay_pause" : "pg_wal_replay_resume");
         inRecovery(call, "");
         if (isPaused && "off".equals(call.env().setting("ha.allow_voter_pause")) && votes(call)) {
             throw SqlErrors.wrongState("recovery cannot be paused on a member that votes")
@@ -112,14 +110,12 @@ public final class RecoveryFunctions {
     }
 
     private static Object switchSegment(CallSite call) {
-        MemberFunctions.checkMayChange(call, "pg_switch_wal");
         checkLeader(call);
         var archive = archive(call);
         return archive == null ? current(call) : (Object) archive.switchSegment();
     }
 
     private static Object createRestorePoint(CallSite call, @Nullable Object argument) {
-        MemberFunctions.checkMayChange(call, "pg_create_restore_point");
         checkLeader(call);
         var name = String.valueOf(argument);
         if (name.getBytes(StandardCharsets.UTF_8).length > POINT_NAME_BYTES_MAX) {
@@ -164,14 +160,12 @@ public final class RecoveryFunctions {
     }
 
     private static Object promote(CallSite call, @Nullable Object wait, @Nullable Object seconds) {
-        MemberFunctions.checkMayChange(call, "pg_promote");
         inRecovery(call, "");
         var patience = patience(int4(seconds));
         return switchOver(call, cluster(call).self(), bool(wait), patience) != null;
     }
 
     private static @Nullable Object switchOver(CallSite call, @Nullable Object[] arguments) {
-        MemberFunctions.checkMayChange(call, "switchover");
         var target = arguments[0] instanceof String name ? name : null;
         boolean waits = !(arguments[1] instanceof Boolean wait) || wait;
         int seconds = arguments[2] instanceof Integer given ? given : 60;

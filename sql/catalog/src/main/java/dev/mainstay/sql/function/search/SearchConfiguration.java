@@ -38,10 +38,7 @@ final class SearchConfiguration {
         isAscii = catalog.hasAsciiCtype();
         var dictionaries = new HashMap<Integer, SearchDictionary>();
         for (int oid : configuration.dictionaries()) {
-            dictionaries.put(
-                    oid,
-                    SearchDictionary.of(
-                            get(catalog, Kind.DICTIONARY, oid), catalog.hasAsciiCtype()));
+            dictionaries.put(oid, SearchDictionary.of(get(catalog, Kind.DICTIONARY, oid), catalog));
         }
         byToken =
                 Arrays.stream(TokenType.values())
@@ -66,9 +63,7 @@ final class SearchConfiguration {
         var catalog = env.catalog();
         return catalog.derived(
                 "dictionary " + oid,
-                () ->
-                        SearchDictionary.of(
-                                get(catalog, Kind.DICTIONARY, oid), catalog.hasAsciiCtype()));
+                () -> SearchDictionary.of(get(catalog, Kind.DICTIONARY, oid), catalog));
     }
 
     /// Returns the regconfig of `default_text_search_config`.

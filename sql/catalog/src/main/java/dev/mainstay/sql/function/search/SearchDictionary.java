@@ -1,6 +1,7 @@
 package dev.mainstay.sql.function.search;
 
 import dev.mainstay.sql.catalog.BuiltInTextSearch;
+import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.TextSearchObject;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
@@ -28,15 +29,19 @@ public record SearchDictionary(Function<String, @Nullable String> lexizer, boole
     }
 
     /// Makes a dictionary from its descriptor, and throws if its options are wrong.
-    ///
-    /// @param isAscii true if only the letters of ASCII are folded
-    public static SearchDictionary of(TextSearchObject dictionary, boolean isAscii) {
+    public static SearchDictionary of(TextSearchObject dictionary, CatalogView catalog) {
+        boolean isAscii = catalog.hasAsciiCtype();
+        var database = catalog.database(catalog.databaseOid());
+        boolean hasStems18 = database != null && database.hasStems18();
         var options = OptionList.parse(dictionary.options());
         return switch (dictionary.parent()) {
             case BuiltInTextSearch.SIMPLE_TEMPLATE ->
                     simple(byName(options, "simple dictionary", "StopWords", "Accept"), isAscii);
             case BuiltInTextSearch.SNOWBALL_TEMPLATE ->
-                    snowball(byName(options, "Snowball", "StopWords", "Language"), isAscii);
+                    snowball(
+                            byName(options, "Snowball", "StopWords", "Language"),
+                            isAscii,
+                            hasStems18);
             case BuiltInTextSearch.UNACCENT_TEMPLATE ->
                     unaccent(byName(options, "Unaccent", "Rules"));
             default ->
@@ -82,9 +87,11 @@ public record SearchDictionary(Function<String, @Nullable String> lexizer, boole
                 false);
     }
 
-    private static SearchDictionary snowball(Map<String, String> options, boolean isAscii) {
+    private static SearchDictionary snowball(
+            Map<String, String> options, boolean isAscii, boolean hasStems18) {
         var stopWords = StopWords.of(options.get("StopWords"));
-        var stemmer = Stemmers.of(required(options, "Language"));
+        var language = required(options, "Language");
+        var stemmer = hasStems18 ? Stemmers.ofPostgres18(language) : Stemmers.of(language);
         return new SearchDictionary(
                 token -> {
                     var word = CaseFunctions.lower(token, isAscii);

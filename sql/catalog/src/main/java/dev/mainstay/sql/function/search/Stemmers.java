@@ -11,7 +11,8 @@ import org.tartarus.snowball.SnowballStemmer;
 /// The Snowball stemmers, from Lucene.
 ///
 /// Lucene has a newer Snowball than PostgreSQL 15, with changed rules for four languages. A vector
-/// that came from PostgreSQL must match our queries, so this class undoes those changes.
+/// that came from PostgreSQL must match our queries, so this class undoes those changes. The
+/// Snowball of PostgreSQL 18 is newer than Lucene's, and [#ofPostgres18] adds its rules.
 final class Stemmers {
 
     private static final Pattern ENGLISH_DOUBLE =
@@ -20,6 +21,12 @@ final class Stemmers {
             Pattern.compile("(?:[ao]|(?<![aeiouyäöü])u)(?=e)");
     private static final Pattern SWEDISH_LOES =
             Pattern.compile("(?=.{6}).*[aeiouyäåö][^aeiouyäåö].*lös");
+
+    /// Matches what precedes an ending within Snowball's region R1.
+    private static final Pattern GERMAN_SYLLABLE =
+            Pattern.compile("(?=.{3}).*[aeiouy]([^aeiouy]|[uy][aeiouy]).*");
+
+    private static final Pattern GERMAN_FEMININE = Pattern.compile("(?<=er)in(nen)?$");
 
     private Stemmers() {}
 
@@ -40,6 +47,40 @@ final class Stemmers {
             case "swedish" -> word -> swedish(word, stemmer.apply(word));
             default -> stemmer;
         };
+    }
+
+    /// Like [#of], with the stems of PostgreSQL 18.
+    static UnaryOperator<String> ofPostgres18(String language) {
+        var older = of(language);
+        var name = Ascii.lower(language);
+        var stemmer = lucene(name);
+        return switch (name) {
+            case "english", "romanian", "swedish" -> stemmer;
+            case "german" -> word -> german18(stemmer, word);
+            case "greek" ->
+                    word -> word.equals("ισα") || word.equals("ίσα") ? "ισ" : stemmer.apply(word);
+            case "italian" -> word -> word.equals("divano") ? "divan" : stemmer.apply(word);
+            default -> older;
+        };
+    }
+
+    /// The rules of 18 also remove `erin` and `erinnen`, and shorten `ln` and `lns` to `l`.
+    private static String german18(UnaryOperator<String> stemmer, String word) {
+        var feminine = GERMAN_FEMININE.matcher(word);
+        if (feminine.find()) {
+            var masculine = word.substring(0, feminine.start());
+            var stem = stemmer.apply(masculine);
+            boolean keepsEnding = stemmer.apply(masculine + "in").equals(stem + "in");
+            return keepsEnding ? stemmer.apply(word) : stem;
+        }
+        if (!word.endsWith("ln") && !word.endsWith("lns")) {
+            return stemmer.apply(word);
+        }
+        int ending = word.lastIndexOf("ln");
+        var shortened = stemmer.apply(word.substring(0, ending + 1));
+        return GERMAN_SYLLABLE.matcher(shortened).region(0, shortened.length() - 1).matches()
+                ? shortened
+                : shortened + word.substring(ending + 1);
     }
 
     /// The old rules undouble the consonant also in a word of three letters, as in `added`.

@@ -168,9 +168,6 @@ public final class SessionFunctions {
     }
 
     private static Object forgetStatements(CallSite call) {
-        if (!call.env().session().identity().isSuperuser()) {
-            throw SqlErrors.denied("permission denied for function pg_stat_statements_reset");
-        }
         backends(call).resetStatementStatistics();
         return "";
     }

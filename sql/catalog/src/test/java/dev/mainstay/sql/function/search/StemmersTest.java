@@ -66,6 +66,23 @@ class StemmersTest {
         assertThat(Stemmers.of(language).apply(word)).isEqualTo(stem);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "english, added, add",
+        "german, manuelle, manull",
+        "german, system, system",
+        "german, lehrerinnen, lehr",
+        "german, herin, herin",
+        "german, handelns, handel",
+        "german, köln, koln",
+        "italian, divano, divan",
+        "romanian, operație, oper",
+        "swedish, utlöst, utlös"
+    })
+    void theNewerStemmers_giveTheStemsOfPostgres18(String language, String word, String stem) {
+        assertThat(Stemmers.ofPostgres18(language).apply(word)).isEqualTo(stem);
+    }
+
     /// Makes words of the endings in a stemmer's own tables, so that every rule is used.
     private static List<String> words(String language) throws ReflectiveOperationException {
         var name = Character.toUpperCase(language.charAt(0)) + language.substring(1);

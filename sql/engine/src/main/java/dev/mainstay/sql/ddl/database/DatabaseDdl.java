@@ -57,7 +57,9 @@ public final class DatabaseDdl {
                                         template.collate(),
                                         template.ctypeInUse(ddl.view()),
                                         template.icuLocale(),
-                                        null))
+                                        null,
+                                        template.hasStems18(),
+                                        template.areStemsChosen()))
                         .refreshed();
         DatabaseOptions.checkLocale(database, template);
         checkFree(database.name());
@@ -67,6 +69,7 @@ public final class DatabaseDdl {
         }
         ddl.put(database);
         DatabaseCopy.run(ddl, template, database);
+        new StemmerChoice(ddl).afterCreate(database, template);
     }
 
     private PgDatabase template(String name) {

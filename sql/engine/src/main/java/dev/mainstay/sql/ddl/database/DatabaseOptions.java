@@ -94,7 +94,9 @@ public final class DatabaseOptions {
                 collate,
                 ctype,
                 icuLocale(database.icuLocale()),
-                database.collatorVersion());
+                database.collatorVersion(),
+                database.hasStems18(),
+                database.areStemsChosen());
     }
 
     /// Returns the locale of the provider `builtin`, or null for another provider.

@@ -14,6 +14,7 @@ import dev.mainstay.sql.setting.Setting;
 import dev.mainstay.sql.setting.SettingList;
 import dev.mainstay.sql.setting.SettingRules;
 import dev.mainstay.sql.setting.StandbyNames;
+import dev.mainstay.statemachine.Feature;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -50,6 +51,9 @@ public final class AlterSystem {
         }
         if (name != null) {
             checkChangeable(find(name), name);
+        }
+        if (RolePermissions.RULES.equalsIgnoreCase(name)) {
+            ddl.context.transaction().store().require(Feature.CREATEROLE_RULES);
         }
         new RoleDdl(ddl).set(RoleSettings.SYSTEM, 0, statement);
         if (name != null && name.equalsIgnoreCase(STANDBY_NAMES)) {
@@ -90,6 +94,9 @@ public final class AlterSystem {
     private static @Nullable String reasonForOneValue(String name) {
         if (OF_COMMITS.contains(name)) {
             return "A commit must mean the same whichever member leads.";
+        }
+        if (name.equals(RolePermissions.RULES)) {
+            return "All members have the same roles.";
         }
         if (name.startsWith("ha.archive") || name.equals("archive_timeout")) {
             return "The members write one archive together.";

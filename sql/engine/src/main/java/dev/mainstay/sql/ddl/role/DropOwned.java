@@ -124,10 +124,16 @@ public final class DropOwned {
                             .withoutUnsupported()
                             .grants();
         }
-        if (left.isEmpty() && grants.column() != 0) {
+        if (left.isEmpty() && grants.column() != 0 && !grants.revokesPublic()) {
             ddl.drop(grants);
         } else {
-            ddl.put(new Grants(grants.catalog(), grants.object(), grants.column(), left));
+            ddl.put(
+                    new Grants(
+                            grants.catalog(),
+                            grants.object(),
+                            grants.column(),
+                            left,
+                            grants.revokesPublic()));
         }
     }
 
@@ -137,6 +143,9 @@ public final class DropOwned {
         if (grants.catalog() == BuiltInObjects.CLASS_TYPE) {
             var type = RolePrivileges.type(view, oid);
             return type == null ? null : type.owner();
+        }
+        if (grants.catalog() == BuiltInObjects.CLASS_PROCEDURE && view.routine(oid) == null) {
+            return BuiltInObjects.SUPERUSER;
         }
         CatalogObject object =
                 switch (grants.catalog()) {

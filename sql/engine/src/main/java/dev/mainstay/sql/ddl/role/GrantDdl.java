@@ -1,7 +1,9 @@
 package dev.mainstay.sql.ddl.role;
 
+import dev.mainstay.sql.access.BuiltInFunctionGrants;
 import dev.mainstay.sql.access.RolePrivileges;
 import dev.mainstay.sql.access.RolePrivileges.Target;
+import dev.mainstay.sql.access.SystemRelationGrants;
 import dev.mainstay.sql.analyze.QualifiedName;
 import dev.mainstay.sql.analyze.TypeResolver;
 import dev.mainstay.sql.ast.DefElem;
@@ -21,8 +23,7 @@ import dev.mainstay.sql.catalog.Grants;
 import dev.mainstay.sql.catalog.Grants.Grant;
 import dev.mainstay.sql.catalog.MaintainGrants;
 import dev.mainstay.sql.catalog.Privileges;
-import dev.mainstay.sql.catalog.RestrictedFunctions;
-import dev.mainstay.sql.catalog.Routine;
+import dev.mainstay.sql.catalog.Shape18;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.GrantList;
 import dev.mainstay.sql.ddl.OwnerGrants;
@@ -31,18 +32,20 @@ import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.kind.AclKind;
 import dev.mainstay.sql.kind.AclPrivilege;
 import dev.mainstay.sql.kind.DdlRules;
 import dev.mainstay.sql.kind.RelationKind;
-import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.largeobject.LargeObject;
+import dev.mainstay.statemachine.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.stream.Collectors;
 
 /// GRANT, REVOKE and ALTER DEFAULT PRIVILEGES.
 public final class GrantDdl {
@@ -99,11 +102,12 @@ public final class GrantDdl {
             if (statement.targtype() == GrantTargetType.ALL_IN_SCHEMA) {
                 int namespace = ddl.namespace(object.names().getFirst());
                 for (var routine : ddl.view().routines()) {
-                    if (routine.namespace() == namespace && matchesKind(statement, routine)) {
+                    if (routine.namespace() == namespace
+                            && RoutineNames.covers(statement.objtype(), routine.kind())) {
                         targets.add(RolePrivileges.routine(routine));
                     }
                 }
-                targets.addAll(restrictedFunctions(statement.objtype(), namespace));
+                targets.addAll(builtInFunctions(statement.objtype(), namespace));
                 for (var relation : ddl.view().relationsIn(namespace)) {
                     boolean isSequence = relation.kind() == RelationKind.SEQUENCE;
                     boolean isWanted =
@@ -125,21 +129,30 @@ public final class GrantDdl {
         return targets;
     }
 
-    private List<Target> restrictedFunctions(ObjectType type, int namespace) {
-        return RestrictedFunctions.installed(ddl.view()).stream()
-                .filter(_ -> type == ObjectType.FUNCTION || type == ObjectType.ROUTINE)
-                .filter(oid -> ExtensionMembers.namespace(oid, 0, ddl.view()) == namespace)
-                .map(oid -> RolePrivileges.restrictedFunction(oid, ddl.view()))
-                .toList();
+    private List<Target> builtInFunctions(ObjectType type, int namespace) {
+        var found =
+                BuiltInProcedures.withExtensions().stream()
+                        .filter(one -> RoutineNames.covers(type, one.kind()))
+                        .filter(one ->
+                                ExtensionMembers.namespace(one.oid(), one.namespace(), ddl.view())
+                                        == namespace)
+                        .map(one -> BuiltInFunctionGrants.target(one.oid(), ddl.view()))
+                        .collect(Collectors.toCollection(ArrayList::new));
+        if (!ddl.context.transaction().store().allows(Feature.BUILT_IN_PRIVILEGES)
+                && found.removeIf(GrantDdl::needsFormat5)) {
+            ddl.warn(
+                    SqlState.WARNING,
+                    "built-in functions keep their privileges, because the upgrade is not"
+                            + " finished");
+        }
+        return found;
     }
 
-    private static boolean matchesKind(GrantStmt statement, Routine routine) {
-        return switch (statement.objtype()) {
-            case FUNCTION -> routine.kind() != RoutineKind.PROCEDURE;
-            case PROCEDURE -> routine.kind() == RoutineKind.PROCEDURE;
-            case ROUTINE -> true;
-            default -> false;
-        };
+    /// Of the built-in functions, release 0.4 obeys the ACL only for those of `amcheck`.
+    private static boolean needsFormat5(Target target) {
+        var function =
+                target.kind() == AclKind.FUNCTION ? BuiltInProcedures.of(target.object()) : null;
+        return function != null && !function.name().startsWith("bt_index_");
     }
 
     private Target target(ObjectType type, ObjectWithArgs object) {
@@ -160,10 +173,10 @@ public final class GrantDdl {
 
     private Target routine(ObjectType type, ObjectWithArgs object) {
         var names = new RoutineNames(ddl);
-        int restricted = type == ObjectType.PROCEDURE ? 0 : names.findRestricted(object);
-        return restricted == 0
+        int builtIn = names.findBuiltIn(type, object);
+        return builtIn == 0
                 ? RolePrivileges.routine(names.get(type, object))
-                : RolePrivileges.restrictedFunction(restricted, ddl.view());
+                : BuiltInFunctionGrants.target(builtIn, ddl.view());
     }
 
     private Target type(ObjectType written, List<String> names) {
@@ -238,8 +251,11 @@ public final class GrantDdl {
         }
         var letters = letters(privilege, AclKind.COLUMN, ObjectType.COLUMN);
         for (var name : privilege.cols()) {
-            var column = relation.requireColumn(name);
-            change(statement, RolePrivileges.table(relation, column.number()), letters);
+            var shaped = relation.column(name) == null ? Shape18.of(relation) : relation;
+            change(
+                    statement,
+                    RolePrivileges.table(shaped, shaped.requireColumn(name).number()),
+                    letters);
         }
     }
 
@@ -261,9 +277,10 @@ public final class GrantDdl {
         store(statement, target, grantor);
         var table = target.kind() == AclKind.RELATION ? ddl.view().relation(target.object()) : null;
         if (table != null && !statement.isGrant()) {
-            for (var column : table.columns()) {
-                if (ddl.view().grants(target.catalog(), table.oid(), column.number()) != null) {
-                    store(statement, RolePrivileges.table(table, column.number()), grantor);
+            for (int number = Shape18.computedColumns(table).size(); number > 0; number--) {
+                var column = RolePrivileges.table(table, number);
+                if (!privileges.grants(column).isEmpty()) {
+                    store(statement, column, grantor);
                 }
             }
         }
@@ -284,13 +301,22 @@ public final class GrantDdl {
             }
             changed = supported;
         }
+        boolean revokesPublic =
+                SystemRelationGrants.lacksPublic(changed.grants(), target, ddl.view());
+        if (revokesPublic || needsFormat5(target)) {
+            ddl.context.transaction().store().require(Feature.BUILT_IN_PRIVILEGES);
+        }
         var known = ddl.view().grants(target.catalog(), target.object(), target.column());
         if (target.kind() == AclKind.LARGE_OBJECT) {
             new LargeObjectDdl(ddl).storeGrants(target.object(), changed.grants());
-        } else if (!changed.grants().isEmpty() || target.column() == 0) {
+        } else if (!changed.grants().isEmpty() || target.column() == 0 || revokesPublic) {
             ddl.put(
                     new Grants(
-                            target.catalog(), target.object(), target.column(), changed.grants()));
+                            target.catalog(),
+                            target.object(),
+                            target.column(),
+                            changed.grants(),
+                            revokesPublic));
         } else if (known != null) {
             ddl.drop(known);
         }
@@ -397,7 +423,14 @@ public final class GrantDdl {
             GrantStmt statement, GrantList before, Grant less, boolean keepsMark) {
         boolean isExact = isExact();
         var mark = new Grant(less.grantee(), less.grantor(), MaintainGrants.IMPLIED, "");
-        var list = (isExact ? before.without(mark) : before).without(less);
+        var list = isExact ? before.without(mark) : before;
+        if (isExact
+                && keepsMark
+                && less.isOwnOf(list.owner())
+                && !MaintainGrants.isRevokedFrom(list.owner(), list.grants())) {
+            list = list.with(new Grant(list.owner(), list.owner(), Privileges.MAINTAIN, ""));
+        }
+        list = list.without(less);
         return keepsMark
                         && AclPrivilege.MAINTAIN.isIn(less.privileges())
                         && (isExact || !isAll(statement))

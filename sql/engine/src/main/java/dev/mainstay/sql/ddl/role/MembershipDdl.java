@@ -40,7 +40,7 @@ public final class MembershipDdl {
     public void run(GrantRoleStmt statement) {
         for (var granted : statement.grantedRoles()) {
             int role = ddl.role(String.valueOf(granted.privName()));
-            new RolePermissions(ddl).checkMembers(role);
+            new RolePermissions(ddl).checkMembers(role, statement.isGrant() ? "grant" : "revoke");
             var named = statement.grantor();
             int grantor = grantor(statement);
             if (statement.isGrant()) {
@@ -83,20 +83,27 @@ public final class MembershipDdl {
         join(role, member, ddl.owner(), options);
     }
 
-    /// Gives the creator of a role the memberships that `createrole_self_grant` asks for.
+    /// Gives the creator of a role the memberships that `createrole_self_grant` asks for. Under the
+    /// rules of 18 the creator always gets the option ADMIN.
     void joinCreator(int role) {
         var words =
                 NameList.parse(
                         requireNonNullElse(ddl.context.env().setting("createrole_self_grant"), ""));
-        if (words == null || words.isEmpty() || ddl.permissions().isSuperuser()) {
+        var options =
+                requireNonNullElse(words, List.<String>of()).stream()
+                        .map(word -> word.toLowerCase(Locale.ROOT))
+                        .toList();
+        boolean grantsItself = !options.isEmpty() && !ddl.permissions().isSuperuser();
+        if (grantsItself || new RolePermissions(ddl).needsAdminOption()) {
+            join(
+                    role,
+                    ddl.owner(),
+                    BuiltInObjects.SUPERUSER,
+                    new MembershipOptions(true, false, false));
+        }
+        if (!grantsItself) {
             return;
         }
-        var options = words.stream().map(word -> word.toLowerCase(Locale.ROOT)).toList();
-        join(
-                role,
-                ddl.owner(),
-                BuiltInObjects.SUPERUSER,
-                new MembershipOptions(true, false, false));
         join(
                 role,
                 ddl.owner(),

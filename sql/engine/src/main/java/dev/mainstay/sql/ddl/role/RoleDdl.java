@@ -14,6 +14,7 @@ import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.catalog.Comment;
+import dev.mainstay.sql.catalog.PgDatabase;
 import dev.mainstay.sql.catalog.RoleKey;
 import dev.mainstay.sql.catalog.RoleKeys;
 import dev.mainstay.sql.catalog.RoleMembership;
@@ -22,10 +23,12 @@ import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.DefinitionOptions;
 import dev.mainstay.sql.ddl.StoredSettings;
 import dev.mainstay.sql.ddl.database.DatabaseDdl;
+import dev.mainstay.sql.ddl.database.StemmerChoice;
 import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.setting.ServerVersion;
 import dev.mainstay.sql.setting.Setting;
 import dev.mainstay.sql.setting.SettingList;
 import dev.mainstay.sql.setting.SettingRules;
@@ -94,7 +97,7 @@ public final class RoleDdl {
     private void member(Role role, String option, int other) {
         switch (option) {
             case "addroleto" -> {
-                new RolePermissions(ddl).checkMembers(other);
+                new RolePermissions(ddl).checkMembers(other, "grant");
                 memberships.join(other, role.oid(), MembershipOptions.NONE);
             }
             case "adminmembers" -> memberships.join(role.oid(), other, MembershipOptions.ADMIN);
@@ -285,6 +288,11 @@ public final class RoleDdl {
     }
 
     public void set(int database, int role, VariableSetStmt set) {
+        boolean isOfDatabase = role == 0 && ddl.view().database(database) != null;
+        if (isOfDatabase && PgDatabase.STEMMER_VERSION.equalsIgnoreCase(set.name())) {
+            new StemmerChoice(ddl).set(database, set);
+            return;
+        }
         try {
             set(database, role, set, String.valueOf(set.name()));
         } catch (SqlException e) {
@@ -292,6 +300,10 @@ public final class RoleDdl {
                 throw e;
             }
             SettingRules.warnOrThrow(set.name(), e, text -> ddl.warn(e.state(), text));
+        }
+        if (isOfDatabase
+                && (set.name() == null || ServerVersion.SETTING.equalsIgnoreCase(set.name()))) {
+            new StemmerChoice(ddl).afterVersionChange(database);
         }
     }
 

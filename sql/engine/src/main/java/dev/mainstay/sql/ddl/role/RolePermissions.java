@@ -5,14 +5,19 @@ import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.RoleSpec;
 import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.catalog.RoleMembership;
+import dev.mainstay.sql.catalog.RoleSettings;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.error.SqlErrors;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Checks that the current role may change roles, and throws 42501 if not. CREATEROLE allows most
-/// changes, but none to superusers.
+/// changes, but none to superusers. Under the rules of PostgreSQL 18 it also needs the option ADMIN
+/// for the role, and passes on only the attributes that its holder has.
 public final class RolePermissions {
+
+    /// Only ALTER SYSTEM sets it, because a role could evade a value of a database or a session.
+    static final String RULES = "ha.createrole_rules";
 
     private final DdlStatement ddl;
     private final Role user;
@@ -24,6 +29,44 @@ public final class RolePermissions {
 
     private boolean createsRoles() {
         return user.isSuperuser() || user.createsRoles();
+    }
+
+    /// Returns whether the rules of PostgreSQL 18 limit the current role.
+    boolean needsAdminOption() {
+        return !user.isSuperuser()
+                && "18".equals(RoleSettings.stored(ddl.view(), RoleSettings.SYSTEM, RULES));
+    }
+
+    /// Under the rules of 18, throws unless the current role has CREATEROLE, and ADMIN for a role.
+    private void checkAdministers(Role role, String message) {
+        if (needsAdminOption()
+                && (role.isSuperuser()
+                        || !user.createsRoles()
+                        || !new RolePrivileges(ddl.view(), user).isAdminOf(role.oid()))) {
+            throw SqlErrors.denied(message)
+                    .withDetail(
+                            role.isSuperuser()
+                                    ? "Only a superuser may change a superuser."
+                                    : "That needs the CREATEROLE attribute and the ADMIN option on role \"%s\"."
+                                            .formatted(role.name()));
+        }
+    }
+
+    private void checkHasAttribute(String option, String message) {
+        boolean has =
+                switch (option) {
+                    case "superuser" -> user.isSuperuser();
+                    case "createdb" -> user.createsDatabases();
+                    case "isreplication" -> user.replicates();
+                    case "bypassrls" -> user.bypassesRowSecurity();
+                    default -> true;
+                };
+        if (!has) {
+            throw SqlErrors.denied(message)
+                    .withDetail(
+                            "Only a role that has SUPERUSER, CREATEDB, REPLICATION or BYPASSRLS may"
+                                    + " give or take that attribute.");
+        }
     }
 
     private void checkSuperuser(boolean isNeeded, String what) {
@@ -38,9 +81,13 @@ public final class RolePermissions {
 
     void checkCreate(List<DefElem> options) {
         for (var option : options) {
-            checkSuperuser(isOn(option, "superuser"), " to create superusers");
-            checkSuperuser(isOn(option, "isreplication"), " to create replication users");
-            checkSuperuser(isOn(option, "bypassrls"), " to create bypassrls users");
+            if (!needsAdminOption()) {
+                checkSuperuser(isOn(option, "superuser"), " to create superusers");
+                checkSuperuser(isOn(option, "isreplication"), " to create replication users");
+                checkSuperuser(isOn(option, "bypassrls"), " to create bypassrls users");
+            } else if (isOn(option, option.defname())) {
+                checkHasAttribute(option.defname(), "permission denied to create role");
+            }
         }
         if (!createsRoles()) {
             throw SqlErrors.denied("permission denied to create role");
@@ -50,6 +97,16 @@ public final class RolePermissions {
     /// Checks ALTER ROLE. Every role may change its own password.
     void checkAlter(Role role, List<DefElem> options) {
         var names = options.stream().map(DefElem::defname).toList();
+        boolean isOwnPassword = role.oid() == user.oid() && names.equals(List.of("password"));
+        if (needsAdminOption()) {
+            if (names.equals(List.of("rolemembers"))) {
+                checkMembers(role.oid(), "alter");
+            } else if (!isOwnPassword) {
+                checkAdministers(role, "permission denied to alter role");
+                names.forEach(name -> checkHasAttribute(name, "permission denied to alter role"));
+            }
+            return;
+        }
         checkSuperuser(
                 role.isSuperuser() || names.contains("superuser"),
                 " to alter superuser roles or change superuser attribute");
@@ -58,7 +115,6 @@ public final class RolePermissions {
                 " to alter replication roles or change replication attribute");
         checkSuperuser(names.contains("bypassrls"), " to change bypassrls attribute");
 
-        boolean isOwnPassword = role.oid() == user.oid() && names.equals(List.of("password"));
         if (!createsRoles() && !isOwnPassword) {
             throw SqlErrors.denied("permission denied");
         }
@@ -69,6 +125,9 @@ public final class RolePermissions {
         if (role == null) {
             checkSuperuser(true, " to alter settings globally");
             return;
+        }
+        if (role.oid() != user.oid()) {
+            checkAdministers(role, "permission denied to alter role");
         }
         checkSuperuser(role.isSuperuser(), " to alter superusers");
         if (!createsRoles() && role.oid() != user.oid()) {
@@ -83,10 +142,12 @@ public final class RolePermissions {
     }
 
     void checkDrop(Role role) {
+        checkAdministers(role, "permission denied to drop role");
         checkSuperuser(role.isSuperuser(), " to drop superusers");
     }
 
     public void checkRename(Role role) {
+        checkAdministers(role, "permission denied to rename role");
         checkSuperuser(role.isSuperuser(), " to rename superusers");
         if (!createsRoles()) {
             throw SqlErrors.denied("permission denied to rename role");
@@ -94,6 +155,7 @@ public final class RolePermissions {
     }
 
     public void checkComment(int role) {
+        checkAdministers(ddl.view().requireRole(role), "permission denied");
         checkSuperuser(ddl.view().requireRole(role).isSuperuser(), "");
         if (!createsRoles()) {
             throw SqlErrors.denied("must have CREATEROLE privilege");
@@ -101,8 +163,18 @@ public final class RolePermissions {
     }
 
     /// Checks that the current role may grant and revoke membership in a role.
-    void checkMembers(int oid) {
+    void checkMembers(int oid, String verb) {
         var role = ddl.view().requireRole(oid);
+        if (needsAdminOption()
+                && (role.isSuperuser()
+                        || !new RolePrivileges(ddl.view(), user).canGrantRole(oid))) {
+            throw SqlErrors.denied(
+                            "permission denied to %s role \"%s\"".formatted(verb, role.name()))
+                    .withDetail(
+                            role.isSuperuser()
+                                    ? "That needs a superuser."
+                                    : "That needs the ADMIN option on the role.");
+        }
         checkSuperuser(role.isSuperuser(), " to alter superusers");
         if (!createsRoles() && !new RolePrivileges(ddl.view(), user).canGrantRole(oid)) {
             throw SqlErrors.denied("must have admin option on role \"" + role.name() + "\"");

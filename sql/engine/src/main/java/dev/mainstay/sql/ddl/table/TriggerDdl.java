@@ -17,6 +17,7 @@ import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.function.BuiltInProcedures;
+import dev.mainstay.sql.kind.DdlRules;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.kind.TriggerFiring;
@@ -24,6 +25,7 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.sql.type.Oids;
+import dev.mainstay.statemachine.Feature;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -81,7 +83,8 @@ public final class TriggerDdl {
                         statement.attributes().initdeferred(),
                         TransitionTables.name(statement, false),
                         TransitionTables.name(statement, true),
-                        statement.timing() == TriggerTiming.INSTEAD_OF));
+                        statement.timing() == TriggerTiming.INSTEAD_OF,
+                        runsAsWriter()));
         draft.triggers.sort(Comparator.comparing(Trigger::name));
         var references = new ArrayList<Reference>();
         if (when != null) {
@@ -333,5 +336,10 @@ public final class TriggerDdl {
                 name == null || trigger.name().equals(name)
                         ? with(trigger, trigger.name(), enabled)
                         : trigger);
+    }
+
+    private boolean runsAsWriter() {
+        return ddl.backend().ddlRules().isAtLeast(DdlRules.V18)
+                && ddl.context.transaction().store().allows(Feature.TRIGGER_ROLES);
     }
 }

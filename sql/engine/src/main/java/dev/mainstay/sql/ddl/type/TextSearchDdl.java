@@ -132,7 +132,7 @@ public final class TextSearchDdl {
     /// Adds options to a dictionary, and throws unless its template accepts them.
     ///
     /// @param isReplacing true if an option replaces the old one of its name
-    private static TextSearchObject withOptions(
+    private TextSearchObject withOptions(
             TextSearchObject dictionary, List<DefElem> changes, boolean isReplacing) {
         var options = new ArrayList<>(OptionList.parse(dictionary.options()));
         for (var change : changes) {
@@ -149,7 +149,7 @@ public final class TextSearchDdl {
             }
         }
         var changed = dictionary.with(OptionList.format(options), Map.of());
-        SearchDictionary.of(changed, false);
+        SearchDictionary.of(changed, ddl.view());
         return changed;
     }
 

@@ -1,16 +1,13 @@
 package dev.mainstay.sql.system.function;
 
-import dev.mainstay.sql.access.RolePrivileges;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlErrors;
-import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.function.Env;
-import dev.mainstay.sql.kind.AclPrivilege;
 import dev.mainstay.sql.txn.lock.LockWait;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.Objects;
@@ -24,15 +21,11 @@ final class AmcheckFunctions {
     private AmcheckFunctions() {}
 
     static void register(Builtins builtins) {
-        builtins.many("bt_index_check", (call, a) -> check(call, "bt_index_check", a, false))
-                .many(
-                        "bt_index_parent_check",
-                        (call, a) -> check(call, "bt_index_parent_check", a, true));
+        builtins.many("bt_index_check", (call, a) -> check(call, a, false))
+                .many("bt_index_parent_check", (call, a) -> check(call, a, true));
     }
 
-    private static Object check(
-            CallSite call, String name, @Nullable Object[] arguments, boolean locksWriters) {
-        checkPrivilege(call, name, arguments.length);
+    private static Object check(CallSite call, @Nullable Object[] arguments, boolean locksWriters) {
         var catalog = call.env().catalog();
         int oid = ((Long) Objects.requireNonNull(arguments[0])).intValue();
         var table = catalog.tableOfIndex(oid);
@@ -78,24 +71,5 @@ final class AmcheckFunctions {
         // As in PostgreSQL, a query that checks many indexes keeps none of their locks.
         transaction.savepoints().rollbackTo(mark);
         transaction.savepoints().release(mark);
-    }
-
-    private static void checkPrivilege(CallSite call, String name, int arguments) {
-        var catalog = call.env().catalog();
-        var role = catalog.role(call.env().session().identity().currentRole());
-        int oid =
-                BuiltInProcedures.named(name).stream()
-                        .filter(function -> function.argumentTypes().size() == arguments)
-                        .findFirst()
-                        .orElseThrow()
-                        .oid();
-        if (role == null
-                || !new RolePrivileges(catalog, role)
-                        .has(
-                                RolePrivileges.restrictedFunction(oid, catalog),
-                                AclPrivilege.EXECUTE,
-                                false)) {
-            throw SqlErrors.denied("permission denied for function " + name);
-        }
     }
 }

@@ -4,7 +4,6 @@ import static dev.mainstay.sql.system.function.ResultValues.oid;
 
 import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.Notice;
-import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
@@ -41,15 +40,8 @@ final class InstallationFunctions {
         builtins.rows("pg_tablespace_databases", (call, a) -> databasesIn(call, oid(a[0])))
                 .two("pg_filenode_relation", InstallationFunctions::relationOfFile)
                 // A node logs as PostgreSQL does without its logging collector.
-                .zero("pg_current_logfile", InstallationFunctions::logFile)
-                .one("pg_current_logfile_1arg", (call, _) -> logFile(call));
-    }
-
-    private static @Nullable Object logFile(CallSite call) {
-        if (!call.env().session().identity().isSuperuser()) {
-            throw SqlErrors.denied("permission denied for function pg_current_logfile");
-        }
-        return null;
+                .zero("pg_current_logfile", _ -> null)
+                .one("pg_current_logfile_1arg", (_, _) -> null);
     }
 
     private static Iterator<@Nullable Object> databasesIn(CallSite call, int tablespace) {

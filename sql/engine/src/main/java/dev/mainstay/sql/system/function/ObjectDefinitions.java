@@ -1,8 +1,8 @@
 package dev.mainstay.sql.system.function;
 
-import dev.mainstay.sql.catalog.ExtendedStatistics;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Constraint;
+import dev.mainstay.sql.catalog.ExtendedStatistics;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.PartitionKey;
 import dev.mainstay.sql.catalog.Relation;

@@ -2,14 +2,13 @@ package dev.mainstay.sql.system.function;
 
 import static dev.mainstay.sql.system.function.ResultValues.oid;
 
-import dev.mainstay.sql.access.AccessControl;
+import dev.mainstay.sql.access.BuiltInFunctionGrants;
 import dev.mainstay.sql.access.RolePrivileges;
 import dev.mainstay.sql.access.RolePrivileges.Target;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.catalog.Privileges;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.catalog.RestrictedFunctions;
 import dev.mainstay.sql.catalog.Shape18;
 import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlErrors;
@@ -227,21 +226,11 @@ final class PrivilegeFunctions {
 
     private static Target routine(CallSite call, @Nullable Object function) {
         var target = builtIn(call, function, Oids.REGPROCEDURE, AclKind.FUNCTION);
-        if (RestrictedFunctions.contains(target.object())) {
-            return RolePrivileges.restrictedFunction(target.object(), call.env().catalog());
-        }
-        var fixed = AdministrativeFunctions.grants(target.object());
-        if (fixed != null) {
-            return new Target(
-                    BuiltInObjects.CLASS_PROCEDURE,
-                    target.object(),
-                    0,
-                    AclKind.FUNCTION,
-                    BuiltInObjects.SUPERUSER,
-                    fixed);
-        }
+
         var routine = call.env().catalog().routine(target.object());
-        return routine == null ? target : RolePrivileges.routine(routine);
+        return routine == null
+                ? BuiltInFunctionGrants.target(target.object(), call.env().catalog())
+                : RolePrivileges.routine(routine);
     }
 
     private static Target builtIn(CallSite call, @Nullable Object object, int names, AclKind kind) {
@@ -267,23 +256,12 @@ final class PrivilegeFunctions {
                 continue;
             }
             var wanted = Wanted.of(name, kind);
-            if (isPublic(call, target)
-                    && wanted.privilege == AclPrivilege.SELECT
-                    && !wanted.withOption) {
-                return true;
-            }
+
             if (rights.has(target, wanted.privilege, wanted.withOption)) {
                 return true;
             }
         }
         return false;
-    }
-
-    private static boolean isPublic(CallSite call, Target target) {
-        var relation = call.env().catalog().relation(target.object());
-        return target.catalog() == BuiltInObjects.CLASS_RELATION
-                && relation != null
-                && AccessControl.isPublic(relation, target.column());
     }
 
     private record Wanted(AclPrivilege privilege, boolean withOption) {

@@ -1,7 +1,6 @@
 package dev.mainstay.sql.system.function;
 
 import dev.mainstay.sql.catalog.CatalogKeys;
-import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
@@ -52,7 +51,6 @@ final class StatisticsFunctions {
             builtins.one(
                     name,
                     (call, oid) -> {
-                        checkMayReset(call, name);
                         activity(call).reset(ResultValues.oid(oid));
                         return "";
                     });
@@ -221,15 +219,8 @@ final class StatisticsFunctions {
         return column.equals("numbackends") ? (Object) 0 : null;
     }
 
-    private static void checkMayReset(CallSite call, String function) {
-        if (!call.env().session().identity().isSuperuser()) {
-            throw SqlErrors.denied("permission denied for function " + function);
-        }
-    }
-
     /// Resets this node's counters of the current database.
     private static Object resetDatabase(CallSite call) {
-        checkMayReset(call, "pg_stat_reset");
         activity(call).resetAll();
         call.env().session().serverRows().resetDatabaseCounters();
         return "";

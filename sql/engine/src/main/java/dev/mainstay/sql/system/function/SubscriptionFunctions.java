@@ -1,7 +1,6 @@
 package dev.mainstay.sql.system.function;
 
 import dev.mainstay.sql.catalog.Subscription;
-import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
@@ -21,10 +20,6 @@ final class SubscriptionFunctions {
     /// so this is a write of the caller's transaction.
     private static Object resetErrors(CallSite call, @Nullable Object oid) {
         var env = call.env();
-        if (!env.session().identity().isSuperuser()) {
-            throw SqlErrors.denied(
-                    "permission denied for function pg_stat_reset_subscription_stats");
-        }
         if (env.session().backend().isStandby()
                 || "on".equals(env.setting("transaction_read_only"))) {
             throw new SqlException(

@@ -1,10 +1,8 @@
 package dev.mainstay.sql.system.function;
 
-import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.CheckedList;
-import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
@@ -55,7 +53,7 @@ final class ViewFunctions {
     }
 
     static void register(Builtins builtins) {
-        WHOLE.forEach((name, view) -> add(builtins, name, (call, _) -> whole(call, name, view)));
+        WHOLE.forEach((name, view) -> add(builtins, name, (call, _) -> read(call, view)));
         add(builtins, "pg_stat_get_subscription", (call, a) -> workers(call, a[0]));
         addLookUp(
                 builtins, "pg_stat_get_subscription_stats", "pg_stat_subscription_stats", "subid");
@@ -104,16 +102,6 @@ final class ViewFunctions {
                     }
                     return found;
                 });
-    }
-
-    /// Reads a view. Only a superuser may call the function of a view that PUBLIC may not read.
-    private static List<Map<String, @Nullable Object>> whole(
-            CallSite call, String function, String view) {
-        if (!AccessControl.isPublic(relation(call, view))
-                && !call.env().session().identity().isSuperuser()) {
-            throw SqlErrors.denied("permission denied for function " + function);
-        }
-        return read(call, view);
     }
 
     private static List<Map<String, @Nullable Object>> workers(

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.execute.expression;
 
+import dev.mainstay.sql.access.BuiltInFunctionGrants;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
@@ -48,7 +49,8 @@ final class CallEvaluators {
         }
         var types = types(call.arguments(), compiler);
         if (call.isVariadic() && procedure.variadic() == Oids.ANY) {
-            return general(procedure, compiler.call(types, call.type(), true), arguments, compiler);
+            var site = compiler.call(types, call.type(), true);
+            return checked(procedure, general(procedure, site, arguments, compiler), compiler);
         }
         var site = Evaluators.withCollation(compiler.call(types, call.type()), call.arguments());
         if (procedure.source().equals(ColumnSize.SOURCE)
@@ -110,10 +112,27 @@ final class CallEvaluators {
             Evaluator[] arguments,
             ExpressionCompiler compiler) {
         var usual = withWholeValues(procedure, call, arguments, compiler);
-        return call.collator().isDeterministic()
-                ? PartialReads.of(
-                        procedure.source(), arguments, usual, own -> general(procedure, call, own))
-                : usual;
+        var evaluator =
+                call.collator().isDeterministic()
+                        ? PartialReads.of(
+                                procedure.source(),
+                                arguments,
+                                usual,
+                                own -> general(procedure, call, own))
+                        : usual;
+        return checked(procedure, evaluator, compiler);
+    }
+
+    /// Adds the check of EXECUTE to each call of a built-in function that PUBLIC may not execute.
+    private static Evaluator checked(
+            Procedure procedure, Evaluator call, ExpressionCompiler compiler) {
+        if (!BuiltInFunctionGrants.isRestricted(procedure.oid(), compiler.execution.catalog())) {
+            return call;
+        }
+        return (left, right) -> {
+            BuiltInFunctionGrants.check(procedure.oid(), compiler.execution.env());
+            return call.value(left, right);
+        };
     }
 
     private static Evaluator withWholeValues(
@@ -315,6 +334,7 @@ final class CallEvaluators {
             };
         }
         return (left, right) -> {
+            BuiltInFunctionGrants.check(procedure.oid(), call.env());
             var values = values(arguments, isStrict, left, right);
             return values == null ? List.<@Nullable Object>of().iterator() : f.call(call, values);
         };

@@ -1,11 +1,11 @@
 package dev.mainstay.sql.execute.expression;
 
+import dev.mainstay.sql.access.BuiltInFunctionGrants;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.function.Fn;
-import dev.mainstay.sql.function.Procedure;
 import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.kind.Volatility;
@@ -104,13 +104,9 @@ public final class ConstantFolding {
                     true;
             case Expr.Subscript subscript -> subscript.value() == null;
             case Expr.FunctionCall call ->
-                    !call.returnsSet()
-                            && isImmutable(
-                                    ProcedureCatalog.get(execution.catalog(), call.function()));
-            case Expr.OperatorCall call ->
-                    isImmutable(ProcedureCatalog.get(execution.catalog(), call.function()));
-            case Expr.ScalarArrayCall call ->
-                    isImmutable(ProcedureCatalog.get(execution.catalog(), call.function()));
+                    !call.returnsSet() && isFoldable(call.function(), execution);
+            case Expr.OperatorCall call -> isFoldable(call.function(), execution);
+            case Expr.ScalarArrayCall call -> isFoldable(call.function(), execution);
             case Expr.CoerceViaText text ->
                     BuiltInProcedures.isTextFixed(execution.type(text.argument().type()), "out")
                             && BuiltInProcedures.isTextFixed(execution.type(text.type()), "in");
@@ -131,8 +127,11 @@ public final class ConstantFolding {
         };
     }
 
-    private static boolean isImmutable(Procedure procedure) {
+    /// All roles share a plan, so it must not hold the result of a function that some may not call.
+    private static boolean isFoldable(int function, Execution execution) {
+        var procedure = ProcedureCatalog.get(execution.catalog(), function);
         return procedure.volatility() == Volatility.IMMUTABLE
+                && !BuiltInFunctionGrants.isRestricted(function, execution.catalog())
                 && procedure.implementation() != null
                 && !(procedure.implementation() instanceof Fn.Rows);
     }

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.execute.node;
 
+import dev.mainstay.sql.access.BuiltInFunctionGrants;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.expression.Evaluators;
@@ -28,6 +29,7 @@ final class AggregateLookup {
     }
 
     static Aggregate get(int function, List<Expr> arguments, Execution execution) {
+        BuiltInFunctionGrants.check(function, execution.env());
         var found = Builtins.aggregate(function);
         if (found != null || HypotheticalState.isFor(function)) {
             return found == null ? HypotheticalState.NONE : found;

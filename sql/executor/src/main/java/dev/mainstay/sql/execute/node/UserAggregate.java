@@ -1,5 +1,6 @@
 package dev.mainstay.sql.execute.node;
 
+import dev.mainstay.sql.access.BuiltInFunctionGrants;
 import dev.mainstay.sql.catalog.AggregateDefinition.Implementation;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CollationCatalog;
@@ -101,6 +102,7 @@ final class UserAggregate implements Aggregate {
             return null;
         }
         var catalog = plain.env().catalog();
+        BuiltInFunctionGrants.check(function, catalog, call.checkedRole());
         var procedure = ProcedureCatalog.get(catalog, function);
         var collator =
                 CollatedFunctions.usesCtype(procedure)

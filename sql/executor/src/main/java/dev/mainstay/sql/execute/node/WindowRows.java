@@ -1,5 +1,6 @@
 package dev.mainstay.sql.execute.node;
 
+import dev.mainstay.sql.access.BuiltInFunctionGrants;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
@@ -58,6 +59,7 @@ final class WindowRows implements Rows {
             isFrameUsed = true;
             return new WindowAggregate(call, partition, frame, execution);
         }
+        BuiltInFunctionGrants.check(call.function(), execution.env());
         var procedure = BuiltInProcedures.get(call.function());
         var arguments = Evaluators.compile(call.arguments(), execution);
         var ranking = RankFunctions.of(procedure.source(), arguments, partition, peers);

@@ -38,7 +38,13 @@ final class EventQueue {
     ///
     /// @param oid the constraint or trigger
     /// @param layout the table that was written
-    record Identity(Kind kind, int oid, TableLayout layout) {}
+    /// @param role the role as which a trigger runs; 0 for the role that is current when it fires
+    record Identity(Kind kind, int oid, TableLayout layout, int role) {
+
+        Identity(Kind kind, int oid, TableLayout layout) {
+            this(kind, oid, layout, 0);
+        }
+    }
 
     /// @param locks used if the action is deferred
     record Action(

@@ -2,6 +2,7 @@ package dev.mainstay.sql.table.write;
 
 import dev.mainstay.sql.catalog.ColumnMap;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.RoleSettings;
 import dev.mainstay.sql.catalog.Trigger;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
@@ -10,6 +11,7 @@ import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.function.TriggerCalls;
+import dev.mainstay.sql.kind.DdlRules;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
@@ -416,8 +418,28 @@ public final class TableTriggers {
                     case UPDATE -> Kind.ON_UPDATE;
                     case DELETE, TRUNCATE -> Kind.ON_DELETE;
                 };
-        var action = new Action(new Identity(kind, trigger.oid(), layout), call);
+        var user = execution.env().session().identity();
+        int role = runsAsWriter(trigger) ? user.currentRole() : 0;
+        Consumer<@Nullable Object[]> asRole =
+                rows -> {
+                    if (role == 0 || role == user.currentRole()) {
+                        call.accept(rows);
+                    } else {
+                        user.runAs(role, () -> call.accept(rows));
+                    }
+                };
+        var action = new Action(new Identity(kind, trigger.oid(), layout, role), asRole);
         checks.queueTrigger(table, trigger, action, arguments);
+    }
+
+    /// Ignores the session's own rules, by which a caller could choose the trigger's privileges.
+    private boolean runsAsWriter(Trigger trigger) {
+        var catalog = execution.catalog();
+        return trigger.runsAsWriter()
+                || "18"
+                        .equals(
+                                RoleSettings.inDatabase(
+                                        catalog, catalog.databaseOid(), DdlRules.SETTING));
     }
 
     private @Nullable TransitionRows transitionRows(TriggerEvent event) {

@@ -1,0 +1,76 @@
+package dev.mainstay.sql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.Grants;
+import dev.mainstay.sql.catalog.Privileges;
+import dev.mainstay.sql.kind.AclKind;
+import dev.mainstay.sql.txn.MemoryReplica;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// Privileges on built-in objects beside release 0.4, and in its data.
+class PrivilegesUpgradeTest {
+
+    @Test
+    void theAdministrativeFunctionsOfHaAndOfExtensions_stayClosedToPublic() {
+        try (var server = new MemoryServer();
+                var connection = server.connect()) {
+            connection.ask("create extension pg_stat_statements; create role ann; set role ann");
+            for (var call :
+                    List.of(
+                            "pg_stat_statements_reset()",
+                            "pg_stat_reset()",
+                            "pg_switch_wal()",
+                            "pg_create_restore_point('a')",
+                            "pg_config()",
+                            "ha.erase_history()",
+                            "ha.switchover()",
+                            "ha.verify_replicas()",
+                            "ha.add_member('a')",
+                            "ha.promote_member('a')",
+                            "ha.remove_member('a')",
+                            "ha.replace_member('a', 'b')",
+                            "ha.alter_node('a', 'b', 'c')")) {
+                assertThat(connection.ask("select " + call))
+                        .startsWith("! 42501 permission denied for function");
+            }
+        }
+    }
+
+    @Test
+    void anOldGrantOnACatalog_leavesItPublic_andARevokeWaitsForTheUpgrade() {
+        var replica = new MemoryReplica();
+        try (var server = new MemoryServer(replica.newTransactionManager());
+                var connection = server.connect()) {
+            replica.setFormat(4);
+            new OldData(server)
+                    .put(
+                            new Grants(
+                                    BuiltInObjects.CLASS_RELATION,
+                                    BuiltInObjects.CLASS_PROCEDURE,
+                                    0,
+                                    Privileges.defaults(
+                                            AclKind.RELATION, BuiltInObjects.SUPERUSER)));
+            assertThat(
+                            connection.ask(
+                                    """
+                                    create role ann; set role ann; select from pg_proc limit 0; reset role;
+                                    grant select on pg_proc to ann; create extension pgcrypto;
+                                    grant execute on all functions in schema public to ann
+                                    """))
+                    .doesNotContain("! ");
+            for (var sql :
+                    List.of(
+                            "revoke select on pg_proc from public",
+                            "revoke execute on function md5(text) from public",
+                            "alter system set ha.createrole_rules = 18")) {
+                replica.setFormat(4);
+                assertThat(connection.ask(sql)).startsWith("! 55000");
+                replica.setFormat(5);
+                assertThat(connection.ask(sql)).doesNotContain("! ");
+            }
+        }
+    }
+}
