@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.jepsen.cluster.MainstayCluster;
 import dev.mainstay.jepsen.cluster.PostgresServers;
+import dev.mainstay.jepsen.protocol.ProtocolComparison;
 import dev.mainstay.support.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -51,6 +53,32 @@ class PostgresComparisonTest {
         compare(_ -> true);
     }
 
+    @Test
+    @Tag("long")
+    @Tag("release")
+    void protocolMessages_ofFixedSeeds_getTheAnswersOfPostgres() throws IOException {
+        compareProtocol(101, 1_000);
+    }
+
+    @Test
+    @Tag("long")
+    void protocolMessages_ofRandomSeeds_getTheAnswersOfPostgres() throws IOException {
+        compareProtocol(ThreadLocalRandom.current().nextLong(1L << 40), 3_000);
+    }
+
+    /// Runs `count` cases on each node of a cluster: a leader and a follower.
+    private static void compareProtocol(long seed, int count) throws IOException {
+        try (var postgres = PostgresServers.start(0, "fsync=off");
+                var mainstay = MainstayCluster.startCalm(2)) {
+            for (int node = 0; node < mainstay.size(); node++) {
+                assertThat(
+                                ProtocolComparison.run(
+                                        postgres.port(0), mainstay.sqlPort(node), seed, count))
+                        .isEmpty();
+            }
+        }
+    }
+
     /// @param isChecked whether [CatalogChecks] run after the file of this name
     private static void compare(Predicate<String> isChecked) throws IOException {
         var running = Integer.getInteger("sql.port");
@@ -61,6 +89,8 @@ class PostgresComparisonTest {
             }
             try (var mainstay = MainstayCluster.startCalm(1)) {
                 assertThat(differences(postgres.port(0), mainstay.sqlPort(0), isChecked)).isEmpty();
+                assertThat(ProtocolComparison.run(postgres.port(0), mainstay.sqlPort(0), 1, 100))
+                        .isEmpty();
             }
         }
     }

@@ -17,19 +17,18 @@ final class BindArguments implements BoundArguments {
     private static final int KEPT_MAX = 32 << 10;
 
     private final String portal;
-    private final ClientEncoding encoding;
+
     private final short[] formats;
     private final byte[] @Nullable [] values;
 
-    private BindArguments(
-            String portal, ClientEncoding encoding, short[] formats, byte[] @Nullable [] values) {
+    private BindArguments(String portal, short[] formats, byte[] @Nullable [] values) {
         this.portal = portal;
-        this.encoding = encoding;
+
         this.formats = formats;
         this.values = values;
     }
 
-    static BindArguments read(MessageReader in, String portal, ClientEncoding encoding) {
+    static BindArguments read(MessageReader in, String portal) {
         var formats = formats(in);
         int count = in.getShort() & 0xFFFF;
         if (formats.length > 1 && formats.length != count) {
@@ -47,7 +46,7 @@ final class BindArguments implements BoundArguments {
             ValueLimit.checkStorable(format(formats, i) == 0 ? (length - 1L) / 2 : length);
             values[i] = length == -1 ? null : in.getBytes(length);
         }
-        return new BindArguments(portal, encoding, formats, values);
+        return new BindArguments(portal, formats, values);
     }
 
     static short[] formats(MessageReader in) {
@@ -85,7 +84,7 @@ final class BindArguments implements BoundArguments {
         int format = format(formats, index);
         try {
             return switch (format) {
-                case 0 -> type.codec().parse(encoding.decodeValue(take(index)), -1, texts);
+                case 0 -> type.codec().parse(texts.encoding().decode(take(index)), -1, texts);
                 case 1 -> type.codec().decode(take(index), -1, texts);
                 default -> throw SqlErrors.invalidParameter("unsupported format code: " + format);
             };
@@ -93,7 +92,9 @@ final class BindArguments implements BoundArguments {
             throw e.withWhere(
                     errorContext(
                             index,
-                            format == 0 && e.state() != SqlState.CHARACTER_NOT_IN_REPERTOIRE));
+                            format == 0
+                                    && e.state() != SqlState.UNTRANSLATABLE_CHARACTER
+                                    && e.state() != SqlState.CHARACTER_NOT_IN_REPERTOIRE));
         }
     }
 

@@ -10,6 +10,7 @@ import dev.mainstay.sql.access.ScramSecret;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.type.Encoding;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
@@ -97,7 +98,7 @@ final class ClientAuthentication {
         out.begin('R').putInt(PASSWORD).finish();
         out.flush();
         expectAnswer("password");
-        var said = in.getText(ClientEncoding.UTF8);
+        var said = in.getText(Encoding.UTF8);
 
         return secret != null && secret.matches(said);
     }
@@ -112,7 +113,7 @@ final class ClientAuthentication {
         out.finish();
         out.flush();
         expectAnswer("SASL");
-        var chosen = in.getText(ClientEncoding.UTF8);
+        var chosen = in.getText(Encoding.UTF8);
         boolean isBound = endPoint != null && chosen.equals(ScramExchange.BOUND);
         if (!isBound && !chosen.equals(ScramExchange.MECHANISM)) {
             throw SqlErrors.protocolViolation(
@@ -120,10 +121,10 @@ final class ClientAuthentication {
         }
         var scram = new ScramExchange(user, secret, endPoint, isBound);
         int length = in.getInt();
-        answer(SASL_CONTINUE, scram.begin(ClientEncoding.UTF8.decode(in.getBytes(length))));
+        answer(SASL_CONTINUE, scram.begin(Encoding.UTF8.decode(in.getBytes(length))));
         out.flush();
         expectAnswer("SASL");
-        var last = scram.finish(ClientEncoding.UTF8.decode(in.rest()));
+        var last = scram.finish(Encoding.UTF8.decode(in.rest()));
         if (last == null) {
             return false;
         }

@@ -6,6 +6,7 @@ import dev.mainstay.sql.copy.CopySource;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.type.Encoding;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -19,7 +20,7 @@ final class CopyStream {
     static CopySource in(
             MessageReader in,
             MessageWriter out,
-            ClientEncoding encoding,
+            Encoding encoding,
             boolean isBinary,
             int columns,
             AtomicBoolean isLost) {
@@ -54,16 +55,13 @@ final class CopyStream {
 
         private final MessageReader in;
         private final MessageWriter out;
-        private final ClientEncoding encoding;
+        private final Encoding encoding;
         private final AtomicBoolean isLost;
         private boolean isInside;
         private boolean isDone;
 
         private Source(
-                MessageReader in,
-                MessageWriter out,
-                ClientEncoding encoding,
-                AtomicBoolean isLost) {
+                MessageReader in, MessageWriter out, Encoding encoding, AtomicBoolean isLost) {
             this.in = in;
             this.out = out;
             this.encoding = encoding;

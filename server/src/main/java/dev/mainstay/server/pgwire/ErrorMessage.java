@@ -2,7 +2,9 @@ package dev.mainstay.server.pgwire;
 
 import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.type.Encoding;
 import java.io.IOException;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Writes ErrorResponse and NoticeResponse messages.
@@ -10,20 +12,28 @@ final class ErrorMessage {
 
     private ErrorMessage() {}
 
-    static void error(MessageWriter out, SqlException error, ClientEncoding encoding)
-            throws IOException {
-        write(out, 'E', "ERROR", error, encoding);
+    /// Writes an error, or 22P05 in its place if the client's encoding cannot express it.
+    static void error(MessageWriter out, SqlException error, Encoding encoding) throws IOException {
+        try {
+            write(out, 'E', "ERROR", error, encoding::encode);
+        } catch (SqlException untranslatable) {
+            write(out, 'E', "ERROR", untranslatable, encoding::encodeEscaped);
+        }
     }
 
     /// Writes an error after which the connection ends.
-    static void fatal(MessageWriter out, SqlException error, ClientEncoding encoding)
-            throws IOException {
-        write(out, 'E', "FATAL", error, encoding);
+    static void fatal(MessageWriter out, SqlException error, Encoding encoding) throws IOException {
+        write(out, 'E', "FATAL", error, encoding::encodeEscaped);
     }
 
-    static void notice(MessageWriter out, Notice notice, ClientEncoding encoding)
-            throws IOException {
-        write(out, 'N', notice.severity().name(), notice.body(), encoding);
+    static void notice(MessageWriter out, Notice notice, Encoding encoding) throws IOException {
+        try {
+            write(out, 'N', notice.severity().name(), notice.body(), encoding::encode);
+        } catch (SqlException untranslatable) {
+            // A function may catch this error and go on.
+            out.abandon();
+            throw untranslatable;
+        }
     }
 
     private static void write(
@@ -31,7 +41,7 @@ final class ErrorMessage {
             char type,
             String severity,
             SqlException error,
-            ClientEncoding encoding)
+            Function<String, byte[]> encoding)
             throws IOException {
         out.abandon();
         out.begin(type);
@@ -59,9 +69,12 @@ final class ErrorMessage {
     }
 
     private static void field(
-            MessageWriter out, char letter, @Nullable String text, ClientEncoding encoding) {
+            MessageWriter out,
+            char letter,
+            @Nullable String text,
+            Function<String, byte[]> encoding) {
         if (text != null) {
-            out.put(letter).put(encoding.encodeLossy(text)).put(0);
+            out.put(letter).put(encoding.apply(text.replace('\0', ' '))).put(0);
         }
     }
 }

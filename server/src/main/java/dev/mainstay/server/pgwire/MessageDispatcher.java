@@ -96,7 +96,7 @@ final class MessageDispatcher {
     private void bind() throws IOException {
         var portal = in.getText(client.encoding());
         var statement = in.getText(client.encoding());
-        var arguments = BindArguments.read(in, portal, client.encoding());
+        var arguments = BindArguments.read(in, portal);
         var formats = BindArguments.formats(in);
         in.finish();
         session.bind(portal, statement, arguments, formats, in.isFollowedByExecute());
@@ -105,7 +105,7 @@ final class MessageDispatcher {
 
     private void call() {
         int function = in.getInt();
-        var arguments = BindArguments.read(in, "", client.encoding());
+        var arguments = BindArguments.read(in, "");
         short format = (short) in.getShort();
         in.finish();
         session.call(function, arguments, format);
@@ -142,7 +142,6 @@ final class MessageDispatcher {
         var name = in.getText(client.encoding());
         int max = in.getInt();
         in.finish();
-        client.captureFormats();
         session.execute(name, Math.max(0, max));
     }
 

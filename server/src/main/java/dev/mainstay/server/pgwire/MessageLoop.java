@@ -9,6 +9,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.SocketTimeoutException;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.function.BooleanSupplier;
@@ -243,8 +244,9 @@ final class MessageLoop {
                     ? error
                     : ending();
         }
-        var explained = session.fail(error);
-        client.sendError(explained);
+        // The rollback may restore another encoding, of which the client learns only afterwards.
+        var encoding = client.encoding();
+        ErrorMessage.error(out, session.fail(error), encoding);
         if (client.isOutOfSync()) {
             throw SqlErrors.protocolViolation(
                     "terminating connection because protocol synchronization was lost");
@@ -263,7 +265,7 @@ final class MessageLoop {
         if (eviction != null) {
             return eviction;
         }
-        return StatementErrors.terminated();
+        return Objects.requireNonNullElseGet(client.undeliverable(), StatementErrors::terminated);
     }
 
     private SqlException idleTimeout() {

@@ -4,6 +4,7 @@ import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.memory.NodeHeap;
+import dev.mainstay.sql.type.Encoding;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -426,7 +427,7 @@ final class MessageReader {
     }
 
     /// Reads a zero-terminated string.
-    String getText(ClientEncoding encoding) {
+    String getText(Encoding encoding) {
         int length = 0;
         do {
             if (at + length == limit) {

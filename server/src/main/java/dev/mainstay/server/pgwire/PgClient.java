@@ -12,6 +12,7 @@ import dev.mainstay.sql.session.client.Login;
 import dev.mainstay.sql.session.client.SessionClient;
 import dev.mainstay.sql.session.statement.ResultColumn;
 import dev.mainstay.sql.setting.SessionSettings;
+import dev.mainstay.sql.type.Encoding;
 import dev.mainstay.sql.type.Formats;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -36,13 +37,14 @@ final class PgClient implements SessionClient {
     private final Executor idle;
 
     private final AtomicBoolean isLost = new AtomicBoolean();
-    private ClientEncoding encoding = ClientEncoding.UTF8;
 
     /// Volatile, because notifications come from other threads.
     private volatile @Nullable Session session;
 
-    private Formats texts = Formats.DEFAULT;
     private @Nullable Login login;
+
+    /// Guarded by the lock of the output.
+    private @Nullable SqlException undeliverable;
 
     /// Null unless this is a replication connection. Volatile: the timer reads it.
     private volatile @Nullable ReplicationStream stream;
@@ -77,21 +79,20 @@ final class PgClient implements SessionClient {
         return isLost.get();
     }
 
-    ClientEncoding encoding() {
-        return encoding;
+    /// Returns the current `client_encoding`. A change applies at once, before it is reported.
+    Encoding encoding() {
+        var open = session;
+        return open == null ? Encoding.UTF8 : open.settings().clientEncoding();
     }
 
     /// Writes ParameterStatus for the settings that have changed.
     void reportSettings(Session session) {
         session.settings()
                 .report((name, value) -> {
-                    if (name.equals("client_encoding")) {
-                        encoding = ClientEncoding.of(value);
-                    }
                     out.begin('S')
-                            .put(encoding.encodeLossy(name))
+                            .put(encoding().encode(name))
                             .put(0)
-                            .put(encoding.encodeLossy(value))
+                            .put(encoding().encodeEscaped(value))
                             .put(0);
                     finish();
                 });
@@ -103,37 +104,54 @@ final class PgClient implements SessionClient {
         if (session.state() == 'I') {
             deliver(session);
         }
+        if (undeliverable != null) {
+            return;
+        }
         reportSettings(session);
         out.begin('Z').put(session.state()).finish();
         out.flush();
     }
 
-    /// Writes the notifications that wait.
+    /// Writes the notifications that wait. As in PostgreSQL, a notification that the client's
+    /// encoding cannot express ends the session, so that the client knows that it has missed one.
     void deliver(Session session) throws IOException {
+        try {
+            if (undeliverable == null) {
+                writeNotifications(session);
+            }
+        } catch (SqlException e) {
+            out.abandon();
+            undeliverable = e;
+            terminate();
+        }
+    }
+
+    /// Returns the error of the notification that has ended the session, if one has.
+    @Nullable SqlException undeliverable() {
+        return undeliverable;
+    }
+
+    private void writeNotifications(Session session) throws IOException {
         for (var next = session.context().inbox.poll();
                 next != null;
                 next = session.context().inbox.poll()) {
             out.begin('A')
                     .putInt(next.processId())
-                    .put(encoding.encodeLossy(next.channel()))
+                    .put(encoding().encode(next.channel()))
                     .put(0)
-                    .put(encoding.encodeLossy(next.payload()))
+                    .put(encoding().encode(next.payload()))
                     .put(0)
                     .finish();
         }
     }
 
-    void sendError(SqlException error) throws IOException {
-        ErrorMessage.error(out, error, encoding);
-    }
-
     @Override
     public void columns(List<ResultColumn> columns, short[] formats) {
-        captureFormats();
+
         out.begin('T').putShort(columns.size());
         for (int i = 0; i < columns.size(); i++) {
             var column = columns.get(i);
-            out.put(encoding.encodeLossy(column.name()))
+            out.put(encoding().encode(column.name()))
                     .put(0)
                     .putInt(column.table())
                     .putShort(column.attribute())
@@ -145,31 +163,29 @@ final class PgClient implements SessionClient {
         finish();
     }
 
-    /// Captures the session's output formats, such as `DateStyle`, for one statement.
-    void captureFormats() {
-        if (session != null) {
-            texts = session.context().env.formats();
-        }
+    private Formats texts() {
+        var open = session;
+        return open == null ? Formats.DEFAULT : open.context().env.formats();
     }
 
     @Override
     public void row(List<ResultColumn> columns, short[] formats, @Nullable Object[] values) {
-        ValueWriter.writeRow(out, columns, formats, values, texts, encoding);
+        ValueWriter.writeRow(out, columns, formats, values, texts());
         finish();
     }
 
     @Override
     public void functionResult(ResultColumn column, short format, @Nullable Object value) {
-        captureFormats();
+
         boolean isBinary = ValueWriter.isBinary(new short[] {format}, 0);
         out.begin('V');
-        ValueWriter.write(out, column.type(), isBinary, value, texts, encoding);
+        ValueWriter.write(out, column.type(), isBinary, value, texts());
         finish();
     }
 
     @Override
     public void complete(String tag) {
-        out.begin('C').put(encoding.encodeLossy(tag)).put(0);
+        out.begin('C').put(encoding().encode(tag)).put(0);
         finish();
     }
 
@@ -207,7 +223,7 @@ final class PgClient implements SessionClient {
             return;
         }
         try {
-            ErrorMessage.notice(out, notice, encoding);
+            ErrorMessage.notice(out, notice, encoding());
             // Outside a transaction block the statement may run again, while nothing has been sent.
             // So its notices wait, unless the statement takes long or the session turns to its
             // client.
@@ -264,7 +280,7 @@ final class PgClient implements SessionClient {
 
     @Override
     public CopySource copyIn(boolean isBinary, int columns) {
-        return CopyStream.in(in, out, encoding, isBinary, columns, isLost);
+        return CopyStream.in(in, out, encoding(), isBinary, columns, isLost);
     }
 
     @Override
@@ -283,11 +299,6 @@ final class PgClient implements SessionClient {
     @Override
     public CopyBoth copyBoth(long timeoutMillis) {
         return Objects.requireNonNull(stream).open(timeoutMillis);
-    }
-
-    @Override
-    public byte[] encode(String text) {
-        return encoding.encode(text);
     }
 
     private void signal(char type) {

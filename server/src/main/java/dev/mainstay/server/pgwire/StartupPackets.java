@@ -4,6 +4,7 @@ import dev.mainstay.sql.decode.ReplicationParser;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.type.Encoding;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -142,12 +143,12 @@ sealed interface StartupPackets {
         var parameters = new LinkedHashMap<String, String>();
         try {
             while (true) {
-                var name = in.getText(ClientEncoding.UTF8);
+                var name = in.getText(Encoding.UTF8);
                 if (name.isEmpty()) {
                     in.finish();
                     break;
                 }
-                parameters.put(name, in.getText(ClientEncoding.UTF8));
+                parameters.put(name, in.getText(Encoding.UTF8));
             }
         } catch (SqlException e) {
             throw e.state() == SqlState.PROTOCOL_VIOLATION

@@ -22,19 +22,12 @@ final class ValueWriter {
             List<ResultColumn> columns,
             short[] formats,
             @Nullable Object[] values,
-            Formats texts,
-            ClientEncoding encoding) {
+            Formats texts) {
         int count = columns.size();
         out.begin('D').putShort(count);
         for (int i = 0; i < count; i++) {
             var value = values[i];
-            write(
-                    out,
-                    columns.get(i).type(),
-                    value != null && isBinary(formats, i),
-                    value,
-                    texts,
-                    encoding);
+            write(out, columns.get(i).type(), value != null && isBinary(formats, i), value, texts);
         }
     }
 
@@ -43,14 +36,13 @@ final class ValueWriter {
             PgType type,
             boolean isBinary,
             @Nullable Object value,
-            Formats texts,
-            ClientEncoding encoding) {
+            Formats texts) {
         if (value == null) {
             out.putInt(NULL);
         } else if (isBinary) {
             writeBinary(out, type, value, texts);
         } else {
-            writeText(out, type, value, texts, encoding);
+            writeText(out, type, value, texts);
         }
     }
 
@@ -76,20 +68,19 @@ final class ValueWriter {
         }
     }
 
-    private static void writeText(
-            MessageWriter out, PgType type, Object value, Formats texts, ClientEncoding encoding) {
+    private static void writeText(MessageWriter out, PgType type, Object value, Formats texts) {
         if (value instanceof Number number && isWhole(type)) {
             out.putDigits(number.longValue());
             return;
         }
         var slices = TextSlices.of(type, value, texts);
         if (slices != null) {
-            var large = ByteSlices.of(() -> slices.get().map(encoding::encode));
+            var large = ByteSlices.of(() -> slices.get().map(texts.encoding()::encode));
             // A length beyond an `int` is refused when the message is finished.
             out.putInt((int) large.length()).put(large);
             return;
         }
-        var bytes = encoding.encode(type.codec().format(value, texts));
+        var bytes = texts.encoding().encode(type.codec().format(value, texts));
         out.putInt(bytes.length).put(bytes);
     }
 

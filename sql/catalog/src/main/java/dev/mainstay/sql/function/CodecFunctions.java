@@ -1,5 +1,7 @@
 package dev.mainstay.sql.function;
 
+import dev.mainstay.sql.type.Codec;
+import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.seed.Seed;
 import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.Oids;
@@ -101,11 +103,11 @@ final class CodecFunctions {
             if (!send.equals("-") && known.add(send)) {
                 builtins.one(
                         send,
-                        (call, a) -> {
-                            var codec = call.argumentType(0).codec();
-                            return Bytes.wrap(codec.encode(Objects.requireNonNull(a)));
-                        });
+                        (call, a) -> send(call.argumentType(0).codec(), Objects.requireNonNull(a), call.env().formats()));
             }
         }
     }
+
+/// Returns a value's binary form, whose texts are in the client's encoding.
+private static Bytes send(Codec codec, Object value, Formats formats) { return Bytes.wrap(formats.encoding().isUtf8() ? codec.encode(value) : codec.encode(value, formats)); }
 }

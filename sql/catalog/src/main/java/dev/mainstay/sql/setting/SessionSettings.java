@@ -4,6 +4,8 @@ import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.kind.DdlRules;
+import dev.mainstay.sql.type.Encoding;
+import dev.mainstay.sql.type.Encodings;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.ObjectNames;
 import java.util.ArrayList;
@@ -173,6 +175,10 @@ public final class SessionSettings {
             cached.put(name, value);
         }
         return value;
+    }
+
+    public Encoding clientEncoding() {
+        return Encodings.named(getCached("client_encoding"));
     }
 
     /// Returns the version that the session reports, and whose catalogs it shows.
@@ -538,7 +544,8 @@ public final class SessionSettings {
                             base.extraFloatDigits(),
                             base.isByteaHex(),
                             nowMicros,
-                            session.names());
+                            session.names(),
+                            clientEncoding());
             formats = known;
         }
         return known;

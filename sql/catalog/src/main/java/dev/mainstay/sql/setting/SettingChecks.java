@@ -2,6 +2,7 @@ package dev.mainstay.sql.setting;
 
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.type.Encodings;
 import java.time.DateTimeException;
 
 /// The check hooks of individual settings: they validate a value beyond its type, and normalize it
@@ -79,7 +80,7 @@ final class SettingChecks {
     }
 
     private static String encoding(String name, String value) {
-        var canonical = ClientEncodings.canonical(value);
+        var canonical = Encodings.canonical(value);
         if (canonical == null) {
             throw SettingValueParser.invalidValue(name, value);
         }

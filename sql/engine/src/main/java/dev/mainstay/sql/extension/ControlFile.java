@@ -1,9 +1,9 @@
 package dev.mainstay.sql.extension;
 
 import dev.mainstay.sql.error.SqlErrors;
-import dev.mainstay.sql.setting.ClientEncodings;
 import dev.mainstay.sql.setting.NameList;
-import java.nio.charset.Charset;
+import dev.mainstay.sql.type.Encoding;
+import dev.mainstay.sql.type.Encodings;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -106,7 +106,7 @@ public final class ControlFile {
                 }
             }
             case "encoding" -> {
-                var canonical = ClientEncodings.canonical(value);
+                var canonical = Encodings.canonical(value);
                 if (canonical == null) {
                     throw SqlErrors.undefinedObject(
                             "\"" + value + "\" is not a valid encoding name");
@@ -144,8 +144,8 @@ public final class ControlFile {
         return values.get("directory");
     }
 
-    Charset charset() {
-        return ClientEncodings.charset(values.getOrDefault("encoding", "UTF8"));
+    Encoding encoding() {
+        return Encodings.named(values.getOrDefault("encoding", "UTF8"));
     }
 
     public boolean isRelocatable() {

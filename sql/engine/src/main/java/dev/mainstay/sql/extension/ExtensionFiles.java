@@ -3,10 +3,8 @@ package dev.mainstay.sql.extension;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Extensions;
+import dev.mainstay.sql.type.Encoding;
 import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -99,32 +97,25 @@ public final class ExtensionFiles {
     public Script script(@Nullable String from, String version) {
         var fileName = name + "--" + (from == null ? "" : from + "--") + version + SCRIPT;
         var control = control(version);
-        var text = read(Objects.requireNonNull(files.get(fileName)), control.charset());
+        var text = read(Objects.requireNonNull(files.get(fileName)), control.encoding());
         return new Script(name, fileName, text, control, from != null);
     }
 
     private ControlFile parse(Path file, @Nullable ControlFile primary) {
-        return ControlFile.parse(read(file, StandardCharsets.UTF_8), file, primary);
+        return ControlFile.parse(read(file, Encoding.UTF8), file, primary);
     }
 
-    private static String readResource(Path file) throws IOException {
+    private static byte[] readResource(Path file) throws IOException {
         try (var in = ExtensionFiles.class.getResourceAsStream(file.toString())) {
-            return new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8);
+            return Objects.requireNonNull(in).readAllBytes();
         }
     }
 
-    private String read(Path file, Charset charset) {
+    private String read(Path file, Encoding encoding) {
         try {
-            var text = isBundled() ? readResource(file) : Files.readString(file, charset);
-            if (text.indexOf('\0') >= 0) {
-                throw new CharacterCodingException();
-            }
-            return text;
-        } catch (CharacterCodingException _) {
-            throw new SqlException(
-                    SqlState.CHARACTER_NOT_IN_REPERTOIRE,
-                    "invalid byte sequence for encoding \"%s\" in file \"%s\""
-                            .formatted(charset, file));
+            return encoding.decode(isBundled() ? readResource(file) : Files.readAllBytes(file));
+        } catch (SqlException e) {
+            throw e.withWhere("file \"" + file + "\"");
         } catch (IOException e) {
             throw new SqlException(
                     SqlState.IO_ERROR,

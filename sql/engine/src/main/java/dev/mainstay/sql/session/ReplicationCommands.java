@@ -238,7 +238,6 @@ public final class ReplicationCommands {
                 context.slots.decoding(
                         name,
                         command.lsn(),
-                        context.client::encode,
                         lost,
                         (slot, source) -> {
                             long timeout = context.settings.number("wal_sender_timeout");

@@ -20,7 +20,6 @@ import dev.mainstay.sql.txn.store.Recency;
 import dev.mainstay.statemachine.mvcc.Position;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.support.Deadline;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,7 +31,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -378,7 +376,6 @@ public final class SessionSlots implements ReplicationSlots {
     <T> T decoding(
             String name,
             long position,
-            Function<String, byte[]> encoder,
             Supplier<SqlException> lost,
             BiFunction<StoredSlot, LogicalDecoder.Source, T> reader) {
         return using(
@@ -410,7 +407,6 @@ public final class SessionSlots implements ReplicationSlots {
                                     transactions(),
                                     context.env,
                                     () -> context.node.currentCatalog(context.databaseOid),
-                                    encoder,
                                     lost));
                 });
     }
@@ -427,10 +423,6 @@ public final class SessionSlots implements ReplicationSlots {
                                         "This slot has never previously reserved WAL, or it has"
                                                 + " been invalidated.");
         return decoding(
-                request.slot(),
-                0,
-                text -> text.getBytes(StandardCharsets.UTF_8),
-                lost,
-                (slot, source) -> SlotChanges.read(source, slot, request));
+                request.slot(), 0, lost, (slot, source) -> SlotChanges.read(source, slot, request));
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.mainstay.sql.ast.SessionStmt.CopyStmt;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.parse.Parser;
+import dev.mainstay.sql.type.Encoding;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
@@ -29,7 +30,7 @@ class CopyFormatsTest {
 
     private static CopyOptions options(String written) {
         var statement = (CopyStmt) Parser.parse("copy t from stdin " + written).getFirst().stmt();
-        return CopyOptions.of(statement.options(), true, StandardCharsets.UTF_8);
+        return CopyOptions.of(statement.options(), true, Encoding.UTF8);
     }
 
     /// Rows as lists, or the error with its place.

@@ -3,9 +3,8 @@ package dev.mainstay.sql.copy;
 import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.StatementErrors;
-import dev.mainstay.sql.setting.ClientEncodings;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
+import dev.mainstay.sql.type.Encoding;
+import dev.mainstay.sql.type.Encodings;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -31,7 +30,7 @@ public record CopyOptions(
         @Nullable List<String> forceQuote,
         @Nullable List<String> forceNotNull,
         @Nullable List<String> forceNull,
-        Charset charset) {
+        Encoding encoding) {
 
     public enum Format {
         TEXT,
@@ -56,7 +55,7 @@ public record CopyOptions(
     public record Tolerance(long limit, Verbosity verbosity) {}
 
     /// Parses and validates the options as PostgreSQL does. `client` is the default encoding.
-    public static CopyOptions of(List<DefElem> options, boolean isFrom, Charset client) {
+    public static CopyOptions of(List<DefElem> options, boolean isFrom, Encoding client) {
         return new OptionReader(options, isFrom).read(client);
     }
 
@@ -114,7 +113,7 @@ public record CopyOptions(
             }
         }
 
-        private CopyOptions read(Charset client) {
+        private CopyOptions read(Encoding client) {
             var format = format();
             boolean isCsv = format == Format.CSV;
             if (format == Format.BINARY) {
@@ -133,7 +132,7 @@ public record CopyOptions(
                             names("force_quote"),
                             names("force_not_null"),
                             names("force_null"),
-                            charset(client));
+                            encoding(client));
             if (format != Format.BINARY) {
                 check(options);
                 checkDefault(options);
@@ -361,18 +360,18 @@ public record CopyOptions(
             };
         }
 
-        private Charset charset(Charset client) {
+        private Encoding encoding(Encoding client) {
             var option = byName.get("encoding");
             if (option == null) {
                 return client;
             }
-            var name = ClientEncodings.canonical(text("encoding", ""));
+            var name = Encodings.canonical(text("encoding", ""));
             if (name == null) {
                 throw SqlErrors.invalidParameter(
                                 "argument to option \"encoding\" must be a valid encoding name")
                         .at(option.location() + 1);
             }
-            return name.equals("UTF8") ? StandardCharsets.UTF_8 : ClientEncodings.charset(name);
+            return Encodings.named(name);
         }
     }
 }

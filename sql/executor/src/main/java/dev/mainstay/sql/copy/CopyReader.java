@@ -5,7 +5,6 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.type.Formats;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -23,7 +22,7 @@ public final class CopyReader implements Rows {
     private final List<CopyColumn> columns;
     private final Formats formats;
     private final @Nullable Object[] row;
-    private final Charset charset;
+
     private final LineReader lines;
     private final FieldReader fields;
     private final @Nullable BinaryReader binary;
@@ -49,12 +48,8 @@ public final class CopyReader implements Rows {
         this.columns = columns;
         this.formats = formats;
         this.row = new @Nullable Object[columns.size()];
-        boolean isConverted = Utf8Source.isNeededFor(options.charset());
-        this.charset = isConverted ? StandardCharsets.UTF_8 : options.charset();
-        this.lines =
-                new LineReader(
-                        isConverted ? new Utf8Source(source, options.charset()) : source, options);
-        this.fields = new FieldReader(options, charset);
+        this.lines = new LineReader(source, options);
+        this.fields = new FieldReader(options);
         this.binary = options.isBinary() ? new BinaryReader(source) : null;
         var tolerance = options.tolerance();
         skipped =
@@ -64,6 +59,11 @@ public final class CopyReader implements Rows {
     /// Has ON_ERROR ignore skip the rows with a value that its column's domain refuses.
     public void setDomainCheck(DomainCheck check) {
         domains = check;
+    }
+
+    /// Reads `\.` as PostgreSQL 18 does: it is data in CSV, and must be alone on a line of text.
+    public void useEndMarkerOf18() {
+        lines.useEndMarkerOf18();
     }
 
     public boolean hasDefaultMarker() {
@@ -92,8 +92,7 @@ public final class CopyReader implements Rows {
         if (!hasBegun) {
             hasBegun = true;
             // In a dump, which is text without a header, U+FEFF belongs to the first value.
-            if (charset.equals(StandardCharsets.UTF_8)
-                    && (options.isCsv() || options.header() != Header.NONE)) {
+            if (options.isCsv() || options.header() != Header.NONE) {
                 lines.skipByteOrderMark();
             }
             if (options.header() != Header.NONE && lines.next()) {
@@ -206,8 +205,7 @@ public final class CopyReader implements Rows {
     }
 
     private void checkHeader() {
-        // Validates the encoding, since a file in another encoding may look like one long header.
-        fields.text(lines.buffer(), lines.from(), lines.to());
+
         if (options.header() != Header.MATCH) {
             return;
         }
@@ -254,11 +252,11 @@ public final class CopyReader implements Rows {
             text += ", column " + at.name();
             return value == null || binary != null ? text : text + ": \"" + cut(value) + "\"";
         }
-        if (binary != null || isBrief) {
+        if (binary != null || isBrief || !lines.isComplete()) {
             return text;
         }
         int length = Math.clamp(lines.to() - lines.from(), 0, LineReader.HEAD);
-        var shown = new String(lines.buffer(), lines.from(), length, charset).replace('\0', ' ');
+        var shown = new String(lines.buffer(), lines.from(), length, StandardCharsets.UTF_8);
         return text + ": \"" + cut(shown) + "\"";
     }
 

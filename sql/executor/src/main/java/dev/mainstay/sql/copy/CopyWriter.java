@@ -2,7 +2,6 @@ package dev.mainstay.sql.copy;
 
 import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.memory.CheckedByteStream;
-import dev.mainstay.sql.memory.CheckedText;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.TextSlices;
 import java.io.ByteArrayOutputStream;
@@ -17,6 +16,7 @@ public final class CopyWriter {
     private final CopySink sink;
     private final Formats formats;
     private final Line line = new Line();
+    private final byte[] nullText;
 
     /// The current row up to the end of its last large value. `line` has the rest.
     private final List<ByteSlices> parts = new CheckedList<>();
@@ -65,6 +65,7 @@ public final class CopyWriter {
         this.columns = columns;
         this.sink = sink;
         this.formats = formats;
+        nullText = options.encoding().encode(options.nullText());
     }
 
     public void begin() {
@@ -91,7 +92,7 @@ public final class CopyWriter {
             separate(i);
             var value = row[i];
             if (value == null) {
-                line.writeBytes(options.nullText().getBytes(options.charset()));
+                line.writeBytes(nullText);
             } else {
                 var column = columns.get(i);
                 var slices = TextSlices.of(column.type(), value, formats);
@@ -213,10 +214,15 @@ public final class CopyWriter {
     /// Writes a text with the escapes of the format. The bytes between two escapes are copied at
     /// once.
     private void escape(String text, boolean isQuoted, Line to) {
-        var bytes = CheckedText.encode(text, options.charset());
+        var bytes = options.encoding().encode(text);
         boolean isCsv = options.isCsv();
         int from = 0;
         for (int i = 0; (isQuoted || !isCsv) && i < bytes.length; i++) {
+            if (bytes[i] < 0) {
+                // In SJIS and its like, a later byte of a character may look like a backslash.
+                i += options.encoding().characterLength(bytes, i, bytes.length) - 1;
+                continue;
+            }
             int letter = isCsv ? csvEscape(bytes[i]) : textEscape(bytes[i]);
             if (letter != 0) {
                 to.write(bytes, from, i - from);

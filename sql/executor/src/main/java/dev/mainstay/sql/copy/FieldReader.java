@@ -2,13 +2,8 @@ package dev.mainstay.sql.copy;
 
 import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.Interrupts;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.memory.CheckedByteStream;
-import dev.mainstay.sql.memory.CheckedText;
-import java.nio.ByteBuffer;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
+import dev.mainstay.sql.type.Encoding;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
@@ -17,10 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// Splits a line of text or CSV into its fields. A NULL field is null.
 final class FieldReader {
 
-    private static final char REPLACEMENT = '\uFFFD';
-
     private final CopyOptions options;
-    private final Charset charset;
+
     private final List<@Nullable String> fields = new CheckedList<>();
 
     /// The buffer for a field that must be unescaped or unquoted.
@@ -34,16 +27,15 @@ final class FieldReader {
     /// The fields of the line that hold the marker of the option DEFAULT.
     private final BitSet defaults = new BitSet();
 
-    FieldReader(CopyOptions options, Charset charset) {
+    FieldReader(CopyOptions options) {
         this.options = options;
-        this.charset = charset;
-        nullText = marker(options.nullText(), charset);
-        defaultText = marker(options.defaultText(), charset);
+
+        nullText = marker(options.nullText());
+        defaultText = marker(options.defaultText());
     }
 
-    /// Returns the bytes of a marker, or null if no data in this encoding can hold it.
-    private static byte @Nullable [] marker(@Nullable String text, Charset charset) {
-        return text != null && charset.newEncoder().canEncode(text) ? text.getBytes(charset) : null;
+    private static byte @Nullable [] marker(@Nullable String text) {
+        return text == null ? null : Encoding.UTF8.encode(text);
     }
 
     /// Returns the fields of a line. The list is valid until the next call.
@@ -74,7 +66,11 @@ final class FieldReader {
         int start = from;
         boolean isPlain = true;
         for (int i = from; i <= to; i++) {
-            if (i < to && line[i] == '\\') {
+            if (i == to - 1 && line[i] == '\\') {
+                // A backslash at the very end of the data escapes nothing, and is dropped.
+                fields.add(takeMarker(line, start, i) ? null : unescape(line, start, i));
+                return;
+            } else if (i < to && line[i] == '\\') {
                 isPlain = false;
                 i++;
             } else if (i == to || line[i] == options.delimiter()) {
@@ -198,28 +194,9 @@ final class FieldReader {
         scratch[length++] = c;
     }
 
-    /// Decodes bytes. Fails with 22021 if they are not valid in the encoding.
-    String text(byte[] bytes, int from, int to) {
+    /// Decodes a field. Fails with 22021 if its escapes have made invalid UTF-8.
+    private static String text(byte[] bytes, int from, int to) {
         Interrupts.check();
-        var text = CheckedText.decode(bytes, from, to - from, charset);
-        if (text.indexOf(REPLACEMENT) >= 0 || text.indexOf('\0') >= 0) {
-            var in = ByteBuffer.wrap(bytes, from, to - from);
-            boolean isBroken = CheckedText.hasError(in, charset);
-            if (isBroken || text.indexOf('\0') >= 0) {
-                throw invalidBytes(charset, isBroken ? bytes[in.position()] & 0xFF : 0);
-            }
-        }
-        return text;
-    }
-
-    static SqlException invalidBytes(Charset charset, int first) {
-        var name = charset.equals(StandardCharsets.UTF_8) ? "UTF8" : charset.name();
-        return new SqlException(
-                        SqlState.CHARACTER_NOT_IN_REPERTOIRE,
-                        "invalid byte sequence for encoding \"%s\": 0x%02x".formatted(name, first))
-                .withHint(
-                        first == 0 || first >= 0xFE
-                                ? "The data may be UTF-16. Convert it to UTF-8."
-                                : "Name the encoding of the data with the option ENCODING.");
+        return Encoding.UTF8.decode(bytes, from, to - from);
     }
 }

@@ -29,7 +29,7 @@ final class LineReader {
         CRLF
     }
 
-    private final CopySource source;
+    private final Utf8Source source;
     private final boolean isCsv;
     private final byte quote;
     private final byte escape;
@@ -39,6 +39,8 @@ final class LineReader {
     private int next;
     private boolean isSourceOver;
     private boolean isOver;
+    private boolean isComplete;
+    private boolean hasMarkerOf18;
     private Newline newline = Newline.UNKNOWN;
     private long number;
 
@@ -48,11 +50,20 @@ final class LineReader {
     private int to;
 
     LineReader(CopySource source, CopyOptions options) {
-        this.source = source;
+        this.source = new Utf8Source(source, options.encoding());
         this.isCsv = options.isCsv();
         this.quote = (byte) options.quote();
         // If quote and escape are the same, a doubled quote simply closes and reopens the section.
         this.escape = options.quote() == options.escape() ? 0 : (byte) options.escape();
+    }
+
+    void useEndMarkerOf18() {
+        hasMarkerOf18 = true;
+    }
+
+    /// Returns whether the current line was read to its end.
+    boolean isComplete() {
+        return isComplete;
     }
 
     byte[] buffer() {
@@ -107,12 +118,13 @@ final class LineReader {
         }
         number++;
         from = next;
-        int at = isCsv ? scanCsv() : scanText();
-        if (at < 0) {
-            isOver = true;
-            return to > from;
+        isComplete = false;
+        isOver = (isCsv ? scanCsv() : scanText()) < 0;
+        if (isOver) {
+            source.skipRest();
         }
-        return true;
+        isComplete = true;
+        return !isOver || to > from;
     }
 
     /// Whether there is a byte at `next`. Grows and refills the buffer if necessary.
@@ -163,7 +175,12 @@ final class LineReader {
                 if (has() && buffer[next] == '.') {
                     to = next - 1;
                     next++;
-                    checkMarker();
+                    if (!endsMarker() || (hasMarkerOf18 && to > from)) {
+                        throw bad(
+                                hasMarkerOf18
+                                        ? "end-of-copy marker is not alone on its line"
+                                        : "end-of-copy marker corrupt");
+                    }
                     return -1;
                 }
                 next++;
@@ -183,7 +200,7 @@ final class LineReader {
         boolean isEscaped = false;
         while (has()) {
             byte c = buffer[next];
-            if (c == '\\' && next == from && isMarker()) {
+            if (c == '\\' && next == from && !hasMarkerOf18 && isMarker()) {
                 to = from;
                 return -1;
             }
@@ -212,20 +229,36 @@ final class LineReader {
     /// Whether the line consists of `\.` only.
     private boolean isMarker() {
         next++;
-        boolean isDot = has() && buffer[next] == '.';
-        boolean isAlone = false;
-        if (isDot) {
-            next++;
-            isAlone = !has() || buffer[next] == '\n' || buffer[next] == '\r';
-        }
+        boolean isAlone = take() == '.' && endsMarker();
         next = from;
         return isAlone;
     }
 
-    private void checkMarker() {
-        if (has() && buffer[next] != '\n' && buffer[next] != '\r') {
-            throw bad("end-of-copy marker corrupt");
+    /// Reads what follows `\.`, and returns whether it is the end of a line.
+    private boolean endsMarker() {
+        int c = take();
+        if (newline == Newline.CRLF) {
+            if (c == '\n' && !isCsv) {
+                throw markerMismatch();
+            }
+            c = c == '\r' ? take() : -1;
         }
+        if (c != '\n' && c != '\r') {
+            return false;
+        }
+        if (newline != Newline.UNKNOWN && c != (newline == Newline.CR ? '\r' : '\n')) {
+            throw markerMismatch();
+        }
+        return true;
+    }
+
+    private static SqlException markerMismatch() {
+        return bad("end-of-copy marker does not match previous newline style");
+    }
+
+    /// Returns the next byte, or -1 at the end of the data.
+    private int take() {
+        return has() ? buffer[next++] & 0xFF : -1;
     }
 
     private int lineEnd(byte c) {

@@ -1,37 +1,44 @@
 package dev.mainstay.sql.copy;
 
-import dev.mainstay.statemachine.tuning.Thresholds;
+import dev.mainstay.sql.type.Encoding;
 import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.Charset;
-import java.nio.charset.CharsetDecoder;
-import java.nio.charset.StandardCharsets;
+import dev.mainstay.statemachine.tuning.Thresholds;
 
-/// Converts COPY data to UTF-8 before it is cut into lines and fields. In SJIS, GBK and their like
-/// the second byte of a character may look like a backslash or a delimiter.
+/// Checks COPY data and converts it to UTF-8, before it is cut into lines and fields. In SJIS, GBK
+/// and their like the second byte of a character may look like a backslash or a delimiter.
+///
+/// A bad character fails only when all data before it has been read, so the error names its line.
 final class Utf8Source implements CopySource {
 
-    private static final int BLOCK = Thresholds.of(8 << 10, 16);
+    private static final int BLOCK = Thresholds.of(64 << 10, 16);
 
     private final CopySource source;
-    private final CharsetDecoder decoder;
-    private final ByteBuffer raw = ByteBuffer.allocate(BLOCK);
+    private final Encoding encoding;
+    private final byte[] raw = new byte[BLOCK];
+
+    /// The bounds of the bytes in `raw` that are not converted yet.
+    private int next;
+
+    private int end;
     private ByteBuffer converted = ByteBuffer.allocate(0);
     private boolean isOver;
 
-    Utf8Source(CopySource source, Charset charset) {
+    Utf8Source(CopySource source, Encoding encoding) {
         this.source = source;
-        this.decoder = charset.newDecoder();
-    }
-
-    static boolean isNeededFor(Charset charset) {
-        return !charset.equals(StandardCharsets.UTF_8)
-                && charset.newEncoder().maxBytesPerChar() > 1;
+        this.encoding = encoding;
     }
 
     @Override
     public int read(byte[] into, int from, int length) {
         while (!converted.hasRemaining()) {
+            if (next < end && (isOver || next + encoding.characterLength(raw, next, end) <= end)) {
+                throw encoding.errorAt(raw, next, end)
+                        .withHint(
+                                raw[next] == 0 || (raw[next] & 0xFF) >= 0xFE
+                                        ? "The data may be UTF-16. Convert it to UTF-8."
+                                        : "Name the encoding of the data with the option"
+                                              + " ENCODING.");
+            }
             if (isOver) {
                 return -1;
             }
@@ -43,14 +50,22 @@ final class Utf8Source implements CopySource {
     }
 
     private void convert() {
-        int count = source.read(raw.array(), raw.position(), raw.remaining());
+        end -= next;
+        System.arraycopy(raw, next, raw, 0, end);
+        int count = source.read(raw, end, raw.length - end);
         isOver = count < 0;
-        raw.position(raw.position() + Math.max(0, count)).flip();
-        var text = CharBuffer.allocate(raw.remaining());
-        if (decoder.decode(raw, text, isOver).isError()) {
-            throw FieldReader.invalidBytes(decoder.charset(), raw.get() & 0xFF);
+        end += Math.max(0, count);
+        next = encoding.decodableEnd(raw, 0, end);
+        converted =
+                encoding.isUtf8()
+                        ? ByteBuffer.wrap(raw, 0, next)
+                        : ByteBuffer.wrap(Encoding.UTF8.encode(encoding.decode(raw, 0, next)));
+    }
+
+    /// Discards the rest of the data unchecked. Until its end, the client may still fail the COPY.
+    void skipRest() {
+        while (!isOver) {
+            isOver = source.read(raw, 0, raw.length) < 0;
         }
-        raw.compact();
-        converted = StandardCharsets.UTF_8.encode(text.flip());
     }
 }

@@ -20,6 +20,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.txn.ChangeLogKeys;
 import dev.mainstay.sql.txn.TransactionManager;
+import dev.mainstay.sql.type.Encoding;
 import dev.mainstay.statemachine.mvcc.ChangeRows.ChangeSet;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.ReadView;
@@ -29,7 +30,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -71,13 +71,11 @@ public final class LogicalDecoder implements AutoCloseable {
     /// What a decoder needs of its session and node.
     ///
     /// @param newestCatalog returns the newest committed catalog of the session's database
-    /// @param encoder converts text to the client's encoding
     /// @param lost returns the error for a slot whose history is gone
     public record Source(
             TransactionManager transactions,
             Env env,
             Supplier<CatalogView> newestCatalog,
-            Function<String, byte[]> encoder,
             Supplier<SqlException> lost) {}
 
     /// @param after the LSN after which to begin, if it is beyond the slot's position
@@ -94,9 +92,12 @@ public final class LogicalDecoder implements AutoCloseable {
         heapLimit = Math.min(HEAP_BYTES_MAX, kilobytes << 10);
         history =
                 new HistoryReader(Long.compareUnsigned(after, slot.lsn()) > 0 ? after : slot.lsn());
-        var queue = new MessageQueue(source.encoder);
+        boolean isPgOutput = "pgoutput".equals(slot.definition().plugin());
+        // As in PostgreSQL, test_decoding writes the encoding of the database.
+        var encoding = isPgOutput ? env.formats().encoding() : Encoding.UTF8;
+        var queue = new MessageQueue(encoding::encode);
         plugin =
-                "pgoutput".equals(slot.definition().plugin())
+                isPgOutput
                         ? new PgOutput(queue, env.engine().tableRules(), options)
                         : new TestDecoding(queue, env.formats(), options);
         catalogs =

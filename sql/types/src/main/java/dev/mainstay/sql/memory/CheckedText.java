@@ -1,9 +1,6 @@
 package dev.mainstay.sql.memory;
 
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
 import java.nio.charset.Charset;
-import java.nio.charset.CoderResult;
 
 /// Converts between text and bytes, after asking for the room that the JDK takes to do so. ASCII is
 /// copied once. Other text passes through buffers for the worst case.
@@ -33,17 +30,6 @@ public final class CheckedText {
             NodeHeap.OF_PROCESS.need(text.length(), bits(text) < 0x80 ? 1 : COPIES_TO_ENCODE);
         }
         return text.getBytes(charset);
-    }
-
-    /// Returns whether bytes are invalid in an encoding, and leaves their position at the error.
-    public static boolean hasError(ByteBuffer bytes, Charset charset) {
-        var decoder = charset.newDecoder();
-        var chars = CharBuffer.allocate(Math.min(bytes.remaining(), 8 << 10) + 2);
-        var result = CoderResult.OVERFLOW;
-        while (result.isOverflow()) {
-            result = decoder.decode(bytes, chars.clear(), true);
-        }
-        return result.isError();
     }
 
     /// Returns how many bytes each character of a text takes on the heap.

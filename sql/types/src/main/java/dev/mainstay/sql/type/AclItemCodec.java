@@ -58,7 +58,7 @@ final class AclItemCodec implements Codec {
 
     @Override
     public Object decode(byte[] binary, int typmod, Formats formats) {
-        return parse(BinaryInput.text(binary), typmod, formats);
+        return parse(formats.encoding().decode(binary), typmod, formats);
     }
 
     @Override
@@ -68,7 +68,7 @@ final class AclItemCodec implements Codec {
 
     @Override
     public byte[] encode(Object value, Formats formats) {
-        return TextCodec.TEXT.encode(format(value, formats));
+        return formats.encoding().encode(format(value, formats));
     }
 
     @Override

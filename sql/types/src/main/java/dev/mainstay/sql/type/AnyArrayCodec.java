@@ -37,6 +37,11 @@ final class AnyArrayCodec implements Codec {
     }
 
     @Override
+    public byte[] encode(Object value, Formats formats) {
+        return of(value).encode(value, formats);
+    }
+
+    @Override
     public int compare(Object a, Object b) {
         return compare(a, b, Collator.C);
     }

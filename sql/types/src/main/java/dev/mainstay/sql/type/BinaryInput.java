@@ -4,11 +4,7 @@ import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.error.StatementErrors;
-import dev.mainstay.sql.memory.CheckedText;
 import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /// Reads values in the binary wire format, with PostgreSQL's checks.
@@ -75,52 +71,6 @@ public final class BinaryInput {
     }
 
     public static String text(byte[] utf8, int start, int length) {
-        var text = CheckedText.decode(utf8, start, length, StandardCharsets.UTF_8);
-        if (text.indexOf('\uFFFD') >= 0 || text.indexOf('\0') >= 0) {
-            check(utf8, start, length);
-        }
-        return text;
-    }
-
-    /// U+FFFD may stand for a bad byte, or for itself.
-    private static void check(byte[] utf8, int start, int length) {
-        try {
-            var text =
-                    StandardCharsets.UTF_8
-                            .newDecoder()
-                            .decode(ByteBuffer.wrap(utf8, start, length))
-                            .toString();
-            if (text.indexOf('\0') >= 0) {
-                throw invalidEncoding("0x00");
-            }
-        } catch (CharacterCodingException e) {
-            throw invalidEncoding(badBytes(utf8, start, length));
-        }
-    }
-
-    private static SqlException invalidEncoding(String bytes) {
-        return new SqlException(
-                SqlState.CHARACTER_NOT_IN_REPERTOIRE,
-                "invalid byte sequence for encoding \"UTF8\": " + bytes);
-    }
-
-    /// Formats the first invalid sequence, with as many bytes as its lead byte announces.
-    private static String badBytes(byte[] utf8, int start, int length) {
-        var decoder = StandardCharsets.UTF_8.newDecoder();
-        var in = ByteBuffer.wrap(utf8, start, length);
-        decoder.decode(in, CharBuffer.allocate(length), true);
-        int at = in.position();
-        int first = utf8[at] & 0xFF;
-        int count = first >= 0xF0 && first < 0xF8 ? 4 : first >= 0xE0 ? 3 : first >= 0xC0 ? 2 : 1;
-        if (first >= 0xF8) {
-            count = 1;
-        }
-        var text = new StringBuilder();
-        for (int i = at; i < Math.min(at + count, start + length); i++) {
-            text.append(i == at ? "0x" : " 0x")
-                    .append(Character.forDigit((utf8[i] >> 4) & 0xF, 16))
-                    .append(Character.forDigit(utf8[i] & 0xF, 16));
-        }
-        return text.toString();
+        return Encoding.UTF8.decode(utf8, start, length);
     }
 }

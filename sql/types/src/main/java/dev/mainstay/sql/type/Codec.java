@@ -19,14 +19,16 @@ public interface Codec {
     /// Parses the binary wire format.
     Object decode(byte[] binary, int typmod);
 
-    /// Parses what a client has sent. Unlike [#decode(byte[], int)], it can look up names.
+    /// Parses what a client has sent. Unlike [#decode(byte[], int)], it can look up names, and it
+    /// reads text in the client's encoding.
     default Object decode(byte[] binary, int typmod, Formats formats) {
         return decode(binary, typmod);
     }
 
     byte[] encode(Object value);
 
-    /// Encodes a value for a client. Unlike [#encode(Object)], it can look up names.
+    /// Encodes a value for a client. Unlike [#encode(Object)], it can look up names, and it writes
+    /// text in the client's encoding.
     default byte[] encode(Object value, Formats formats) {
         return encode(value);
     }

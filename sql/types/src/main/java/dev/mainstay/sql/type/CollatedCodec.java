@@ -21,8 +21,18 @@ public record CollatedCodec(PgType plain, Collator collator) implements Codec {
     }
 
     @Override
+    public Object decode(byte[] binary, int typmod, Formats formats) {
+        return plain.codec().decode(binary, typmod, formats);
+    }
+
+    @Override
     public byte[] encode(Object value) {
         return plain.codec().encode(value);
+    }
+
+    @Override
+    public byte[] encode(Object value, Formats formats) {
+        return plain.codec().encode(value, formats);
     }
 
     @Override

@@ -9,7 +9,7 @@ import java.util.Map;
 
 /// The codec of an enum type. The text and binary formats are the label. Because labels can be
 /// renamed, the stored format is a zero byte, which no label contains, followed by the label's oid.
-public final class EnumCodec implements Codec {
+public final class EnumCodec implements TextualCodec {
 
     private static final int STORED_LENGTH = 5;
 

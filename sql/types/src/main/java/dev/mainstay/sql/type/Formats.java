@@ -12,7 +12,8 @@ public record Formats(
         int extraFloatDigits,
         boolean isByteaHex,
         long nowMicros,
-        ObjectNames names)
+        ObjectNames names,
+        Encoding encoding)
         implements FormatsBuilder.With {
 
     /// Creates formats that cannot resolve names for the reg* types.
@@ -32,7 +33,8 @@ public record Formats(
                 extraFloatDigits,
                 isByteaHex,
                 nowMicros,
-                ObjectNames.NONE);
+                ObjectNames.NONE,
+                Encoding.UTF8);
     }
 
     /// Returns the start of the transaction for a value that depends on it. A plan that is being

@@ -8,11 +8,12 @@ import dev.mainstay.sql.memory.CheckedText;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// The extension type `hstore`. Its binary form is the number of pairs, then each key and value
 /// behind its length.
-final class HstoreCodec implements Codec {
+final class HstoreCodec implements TextualCodec {
 
     @Override
     public Object parse(String text, int typmod, Formats formats) {
@@ -124,5 +125,16 @@ final class HstoreCodec implements Codec {
         return a.equals(b)
                 ? 0
                 : Arrays.compareUnsigned(((Hstore) a).sortKey(), ((Hstore) b).sortKey());
+    }
+
+    @Override
+    public byte[] convertTexts(byte[] binary, UnaryOperator<byte[]> conversion) {
+        return BinaryTranscoder.convert(
+                binary,
+                conversion,
+                pair -> {
+                    pair.convertCounted();
+                    pair.convertCounted();
+                });
     }
 }

@@ -9,7 +9,7 @@ import java.util.function.Function;
 ///
 /// @param loader parses a stored text, which is known to be valid
 record LtreeCodec(String name, Function<String, Object> parser, Function<String, Object> loader)
-        implements Codec {
+        implements TextualCodec {
 
     static void register(Codecs codecs) {
         codecs.add("ltree_in", new LtreeCodec("ltree", Ltree::parse, Ltree::new))

@@ -108,6 +108,11 @@ public record MultirangeCodec(PgType range, RangeCodec ranges) implements Codec 
     }
 
     @Override
+    public Object decode(byte[] binary, int typmod, Formats formats) {
+        return read(binary, typmod, BinaryInput.Reader.with(formats));
+    }
+
+    @Override
     public Object load(byte[] stored) {
         return read(stored, -1, BinaryInput.Reader.STORED);
     }
@@ -134,6 +139,11 @@ public record MultirangeCodec(PgType range, RangeCodec ranges) implements Codec 
     @Override
     public byte[] encode(Object value) {
         return bytes(value, Codec::encode);
+    }
+
+    @Override
+    public byte[] encode(Object value, Formats formats) {
+        return bytes(value, (codec, part) -> codec.encode(part, formats));
     }
 
     @Override

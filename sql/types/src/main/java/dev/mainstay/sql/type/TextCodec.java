@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 
 /// text, varchar, bpchar, name and others that are plain strings. Without a collator they sort by
 /// code points, as PostgreSQL's collation "C" does.
-public class TextCodec implements Codec {
+public class TextCodec implements TextualCodec {
 
     static final TextCodec TEXT = new TextCodec();
 

@@ -4,8 +4,10 @@ import static dev.mainstay.sql.function.StrictArguments.int4;
 import static dev.mainstay.sql.function.StrictArguments.text;
 
 import dev.mainstay.sql.function.Builtins;
+import dev.mainstay.sql.type.Encodings;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 
 /// PostgreSQL's encoding ids, which appear in the catalogs and which clients ask for.
 final class EncodingNames {
@@ -68,13 +70,13 @@ final class EncodingNames {
     }
 
     private static int number(String name) {
-        var wanted = plain(name);
+        var wanted = plain(Objects.requireNonNullElse(Encodings.canonical(name), name));
         for (int i = 0; i < NAMES.size(); i++) {
             if (plain(NAMES.get(i)).equals(wanted)) {
                 return i;
             }
         }
-        return wanted.equals("unicode") ? NAMES.indexOf("UTF8") : -1;
+        return -1;
     }
 
     private static String plain(String name) {

@@ -8,7 +8,6 @@ import dev.mainstay.sql.execute.MeasuredTriggers;
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.execute.node.Executor;
 import dev.mainstay.sql.execute.parallel.ParallelPlanner;
-import dev.mainstay.sql.memory.CheckedText;
 import dev.mainstay.sql.plan.explain.Explain;
 import dev.mainstay.sql.plan.explain.ExplainOptions;
 import dev.mainstay.sql.plan.tree.Plan;
@@ -16,7 +15,6 @@ import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.session.Engine.StatementContext;
 import dev.mainstay.sql.session.statement.ResultColumn;
 import dev.mainstay.sql.setting.Setting;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -112,10 +110,9 @@ public final class ExplainRun {
                 if (value != null) {
                     bytes +=
                             options.isBinary()
-                                    ? codec.encode(value).length
-                                    : CheckedText.encode(
-                                                    codec.format(value, formats),
-                                                    StandardCharsets.UTF_8)
+                                    ? codec.encode(value, formats).length
+                                    : formats.encoding()
+                                            .encode(codec.format(value, formats))
                                             .length;
                 }
             }

@@ -6,7 +6,6 @@ import dev.mainstay.sql.decode.CopyBoth;
 import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.session.statement.ResultColumn;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -100,10 +99,5 @@ public interface SessionClient {
     ///   long; 0 for no limit
     default CopyBoth copyBoth(long timeoutMillis) {
         throw SqlException.unsupported("streaming to this client");
-    }
-
-    /// Converts text to the client's encoding.
-    default byte[] encode(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
     }
 }

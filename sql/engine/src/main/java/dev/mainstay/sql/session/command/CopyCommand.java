@@ -20,6 +20,7 @@ import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.DdlRules;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.service.Progress;
@@ -29,7 +30,7 @@ import dev.mainstay.sql.session.SessionContext;
 import dev.mainstay.sql.session.statement.CommandTag;
 import dev.mainstay.sql.session.statement.CompiledStatement;
 import dev.mainstay.sql.session.statement.StatementSource;
-import dev.mainstay.sql.setting.ClientEncodings;
+import dev.mainstay.sql.setting.ServerVersion;
 import dev.mainstay.sql.type.PgType;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,8 +52,8 @@ final class CopyCommand {
                             "Anyone can COPY to stdout or from stdin. psql's \\copy command also"
                                     + " works for anyone.");
         }
-        var charset = ClientEncodings.charset(context.settings.get("client_encoding"));
-        var options = CopyOptions.of(statement.options(), statement.isFrom(), charset);
+        var encoding = context.settings.clientEncoding();
+        var options = CopyOptions.of(statement.options(), statement.isFrom(), encoding);
         context.beginStatement(true);
         context.modes.markUsed();
         var name = statement.relation();
@@ -172,6 +173,9 @@ final class CopyCommand {
         var reader =
                 new CopyReader(
                         table.name(), options, described, load.source(), context.env.formats());
+        if (readsAsPostgres18()) {
+            reader.useEndMarkerOf18();
+        }
         long rows;
         try {
             // The bulk path hides the reader from the engine, and assumes that no default runs.
@@ -191,6 +195,15 @@ final class CopyCommand {
         load.finish();
         reader.finish();
         return RunningStatement.done("COPY " + rows);
+    }
+
+    /// A session that has chosen no rules gets those of the reported version, by which a client
+    /// decides whether it must quote `\.`.
+    private boolean readsAsPostgres18() {
+        var rules = context.settings.ddlRules();
+        return rules == DdlRules.AUTO
+                ? context.settings.version() == ServerVersion.V18
+                : rules.isAtLeast(DdlRules.V18);
     }
 
     /// Describes how to parse a column. A domain is parsed as its base type.

@@ -1,14 +1,14 @@
 package dev.mainstay.sql.type.json;
 
 import dev.mainstay.sql.type.BinaryInput;
-import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Texts;
+import dev.mainstay.sql.type.TextualCodec;
 import java.nio.charset.StandardCharsets;
 
 /// The codec of `json`, which keeps the text as it was written. SQL cannot compare json; this codec
 /// orders it as text.
-final class JsonCodec implements Codec {
+final class JsonCodec implements TextualCodec {
 
     @Override
     public Object parse(String text, int typmod, Formats formats) {

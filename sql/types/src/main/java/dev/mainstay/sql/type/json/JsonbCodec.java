@@ -5,16 +5,16 @@ import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.memory.NodeHeap;
 import dev.mainstay.sql.type.BinaryInput;
 import dev.mainstay.sql.type.BinaryJson;
-import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Json;
+import dev.mainstay.sql.type.TextualCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /// The codec of `jsonb`. On the wire, and in the rows that older releases wrote, a value is a
 /// version number followed by the text. Newer rows hold a [BinaryJson].
-final class JsonbCodec implements Codec {
+final class JsonbCodec implements TextualCodec {
 
     private static final int VERSION = 1;
 

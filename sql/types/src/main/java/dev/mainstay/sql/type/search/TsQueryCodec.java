@@ -4,8 +4,9 @@ import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.type.BinaryInput;
-import dev.mainstay.sql.type.Codec;
+import dev.mainstay.sql.type.BinaryTranscoder;
 import dev.mainstay.sql.type.Formats;
+import dev.mainstay.sql.type.TextualCodec;
 import dev.mainstay.sql.type.TsQuery;
 import dev.mainstay.sql.type.TsVector;
 import java.nio.BufferUnderflowException;
@@ -13,10 +14,11 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// The type tsquery, as `'fat':AB & !( 'rat' <-> 'ca':* )`.
-public final class TsQueryCodec implements Codec {
+public final class TsQueryCodec implements TextualCodec {
 
     @Override
     public Object parse(String text, int typmod, Formats formats) {
@@ -181,5 +183,21 @@ public final class TsQueryCodec implements Codec {
     @Override
     public int hash(Object value) {
         return Arrays.hashCode(((TsQuery) value).sortKey());
+    }
+
+    @Override
+    public byte[] convertTexts(byte[] binary, UnaryOperator<byte[]> conversion) {
+        return BinaryTranscoder.convert(
+                binary,
+                conversion,
+                item -> {
+                    boolean isOperand = item.copy(1) == 1;
+                    if (isOperand) {
+                        item.copy(2);
+                        item.convertTerminated();
+                    } else if (item.copy(1) == TsQuery.Operator.PHRASE.code()) {
+                        item.copy(Short.BYTES);
+                    }
+                });
     }
 }

@@ -2,13 +2,15 @@ package dev.mainstay.sql.type.search;
 
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.Ascii;
-import dev.mainstay.sql.type.Codec;
+import dev.mainstay.sql.type.BinaryTranscoder;
 import dev.mainstay.sql.type.Formats;
+import dev.mainstay.sql.type.TextualCodec;
 import dev.mainstay.sql.type.TsVector;
 import java.util.Arrays;
+import java.util.function.UnaryOperator;
 
 /// The type tsvector, as `'cat':3A,7 'fat':2`.
-public final class TsVectorCodec implements Codec {
+public final class TsVectorCodec implements TextualCodec {
 
     @Override
     public Object parse(String text, int typmod, Formats formats) {
@@ -84,5 +86,17 @@ public final class TsVectorCodec implements Codec {
     @Override
     public int compare(Object a, Object b) {
         return Arrays.compareUnsigned(((TsVector) a).sortKey(), ((TsVector) b).sortKey());
+    }
+
+    @Override
+    public byte[] convertTexts(byte[] binary, UnaryOperator<byte[]> conversion) {
+        return BinaryTranscoder.convert(
+                binary,
+                conversion,
+                entry -> {
+                    entry.convertTerminated();
+                    int positions = entry.copy(Short.BYTES);
+                    entry.copy(positions * Short.BYTES);
+                });
     }
 }

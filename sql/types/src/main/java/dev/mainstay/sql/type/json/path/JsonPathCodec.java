@@ -3,13 +3,13 @@ package dev.mainstay.sql.type.json.path;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.type.BinaryInput;
-import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Texts;
+import dev.mainstay.sql.type.TextualCodec;
 import java.nio.charset.StandardCharsets;
 
 /// The codec of `jsonpath`. SQL cannot compare paths; this codec orders them as text.
-public final class JsonPathCodec implements Codec {
+public final class JsonPathCodec implements TextualCodec {
 
     private static final int VERSION = 1;
 

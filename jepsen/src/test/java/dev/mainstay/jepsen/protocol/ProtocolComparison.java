@@ -1,0 +1,109 @@
+package dev.mainstay.jepsen.protocol;
+
+import static dev.mainstay.jepsen.protocol.Message.SYNC;
+import static dev.mainstay.jepsen.protocol.Message.WAIT;
+import static dev.mainstay.jepsen.protocol.Message.query;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/// Sends generated messages to PostgreSQL and to Mainstay, and shrinks each case in which their
+/// answers differ.
+public final class ProtocolComparison {
+
+    private static final int FINDINGS_MAX = Integer.getInteger("protocol.findings", 10);
+
+    /// Answers the messages of one connection.
+    interface Server {
+        List<Message> answer(List<Message> messages) throws IOException;
+    }
+
+    private final Server postgres;
+    private final Server mainstay;
+
+    ProtocolComparison(Server postgres, Server mainstay) {
+        this.postgres = postgres;
+        this.mainstay = mainstay;
+    }
+
+    /// Runs a case for each of `count` seeds, and returns the findings.
+    public static List<String> run(int postgresPort, int mainstayPort, long first, int count)
+            throws IOException {
+        return new ProtocolComparison(prepare(postgresPort), prepare(mainstayPort))
+                .run(
+                        Long.getLong("protocol.seed", first),
+                        Integer.getInteger("protocol.cases", count));
+    }
+
+    private static Server prepare(int port) throws IOException {
+        assertThat(Conversation.run(port, List.of(query(StepGenerator.SCHEMA), WAIT)))
+                .noneMatch(answer -> answer.isOneOf("E!"));
+        return messages -> Conversation.run(port, messages);
+    }
+
+    List<String> run(long first, int count) throws IOException {
+        var findings = new ArrayList<String>();
+        for (long seed = first; seed < first + count && findings.size() < FINDINGS_MAX; seed++) {
+            var steps = new StepGenerator(seed).steps();
+            var outcome = compare(steps);
+            if (outcome.differs()) {
+                findings.add("seed " + seed + ": " + shrink(outcome));
+                System.out.println(findings.getLast());
+            }
+        }
+        return findings;
+    }
+
+    /// Leaves out ever shorter runs of steps. A withheld answer ends that, since each further
+    /// attempt could take a whole timeout.
+    private Outcome shrink(Outcome found) throws IOException {
+        var least = found;
+        for (int length : new int[] {16, 8, 4, 3, 2, 1, 1}) {
+            for (int end = least.steps.size(); end > 0 && !least.isSilent(); end -= length) {
+                var fewer = new ArrayList<>(least.steps);
+                fewer.subList(Math.max(0, end - length), end).clear();
+                var outcome = compare(fewer);
+                least = outcome.differs() ? outcome : least;
+            }
+        }
+        return least;
+    }
+
+    private Outcome compare(List<List<Message>> steps) throws IOException {
+        var messages = new ArrayList<>(List.of(query("do 'begin delete from wire.t; end'")));
+        steps.forEach(messages::addAll);
+        messages.addAll(
+                List.of(
+                        SYNC,
+                        query("commit"),
+                        query("reset client_encoding"),
+                        query(StepGenerator.CONTENT),
+                        WAIT));
+        return new Outcome(steps, postgres.answer(messages), mainstay.answer(messages));
+    }
+
+    private record Outcome(
+            List<List<Message>> steps, List<Message> expected, List<Message> actual) {
+
+        boolean differs() {
+            return !expected.equals(actual) || isSilent();
+        }
+
+        boolean isSilent() {
+            return actual.contains(Conversation.SILENCE) || expected.contains(Conversation.SILENCE);
+        }
+
+        @Override
+        public String toString() {
+            int at = Math.max(0, Arrays.mismatch(expected.toArray(), actual.toArray()) - 1);
+            return "%s%n  PostgreSQL: %s%n  Mainstay:   %s"
+                    .formatted(
+                            steps.stream().flatMap(List::stream).toList(),
+                            expected.stream().skip(at).limit(4).toList(),
+                            actual.stream().skip(at).limit(4).toList());
+        }
+    }
+}
