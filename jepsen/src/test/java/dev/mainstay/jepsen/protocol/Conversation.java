@@ -1,6 +1,7 @@
 package dev.mainstay.jepsen.protocol;
 
 import java.io.BufferedInputStream;
+import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -15,12 +16,12 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Sends messages over a new connection, and records what has arrived at each [Message#WAIT].
+/// Sends messages over a connection, and records what has arrived at each [Message#WAIT].
 ///
 /// Like a driver, this client knows from the protocol which answers are due, and blocks for exactly
 /// those. So only a server that withholds an answer makes a timeout run out. An answer too many
-/// shows at the next wait.
-final class Conversation {
+/// shows at the next wait. The record has each request, marked `>`, before its answers.
+final class Conversation implements Closeable {
 
     private static final int TIMEOUT_MILLIS = Integer.getInteger("protocol.timeout", 60) * 1000;
 
@@ -38,28 +39,22 @@ final class Conversation {
     /// The Query or Execute for whose COPY the server expects data.
     private @Nullable Message copying;
 
-    private Conversation(Socket socket) throws IOException {
-        this.socket = socket;
+    Conversation(int port) throws IOException {
+        socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setSoTimeout(TIMEOUT_MILLIS);
         socket.setTcpNoDelay(true);
         in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
-    }
-
-    static List<Message> run(int port, List<Message> messages) throws IOException {
-        try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            var conversation = new Conversation(socket);
-            conversation.logIn();
-            return conversation.exchange(messages);
-        }
+        logIn();
     }
 
     private void logIn() throws IOException {
-        var parameters = "user\0postgres\0ha.route\0leader\0TimeZone\0UTC\0DateStyle\0ISO, MDY\0\0"; write(framed(Message.int4(3 << 16) + parameters));
+        var parameters = "user\0postgres\0ha.route\0leader\0TimeZone\0UTC\0search_path\0wire\0\0";
+        write(framed(Message.int4(3 << 16) + parameters));
         readUntil("Z");
-        received.clear();
     }
 
-    private List<Message> exchange(List<Message> messages) throws IOException {
+    List<Message> exchange(List<Message> messages) throws IOException {
+        received.clear();
         var unsent = new StringBuilder();
         try {
             for (var message : messages) {
@@ -80,7 +75,7 @@ final class Conversation {
         } catch (EOFException | SocketException _) {
             received.add(new Message('!', "closed"));
         }
-        return received;
+        return List.copyOf(received);
     }
 
     private void await(Message sent) throws IOException {
@@ -91,6 +86,7 @@ final class Conversation {
         if (isSkipping && request.type() != 'S') {
             return;
         }
+        received.add(new Message('>', request.type() + request.body()));
         char last =
                 readUntil(
                         switch (request.type()) {
@@ -123,5 +119,10 @@ final class Conversation {
 
     private void write(String bytes) throws IOException {
         socket.getOutputStream().write(bytes.getBytes(StandardCharsets.ISO_8859_1));
+    }
+
+    @Override
+    public void close() throws IOException {
+        socket.close();
     }
 }

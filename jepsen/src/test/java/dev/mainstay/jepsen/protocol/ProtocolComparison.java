@@ -16,7 +16,7 @@ public final class ProtocolComparison {
 
     private static final int FINDINGS_MAX = Integer.getInteger("protocol.findings", 10);
 
-    /// Answers the messages of one connection.
+    /// Answers the messages of one case.
     interface Server {
         List<Message> answer(List<Message> messages) throws IOException;
     }
@@ -32,16 +32,17 @@ public final class ProtocolComparison {
     /// Runs a case for each of `count` seeds, and returns the findings.
     public static List<String> run(int postgresPort, int mainstayPort, long first, int count)
             throws IOException {
-        return new ProtocolComparison(prepare(postgresPort), prepare(mainstayPort))
-                .run(
-                        Long.getLong("protocol.seed", first),
-                        Integer.getInteger("protocol.cases", count));
-    }
-
-    private static Server prepare(int port) throws IOException {
-        assertThat(Conversation.run(port, List.of(query(StepGenerator.SCHEMA), WAIT)))
-                .noneMatch(answer -> answer.isOneOf("E!"));
-        return messages -> Conversation.run(port, messages);
+        try (var postgres = new Conversation(postgresPort);
+                var mainstay = new Conversation(mainstayPort)) {
+            for (var server : List.of(postgres, mainstay)) {
+                assertThat(server.exchange(List.of(query(StepGenerator.SCHEMA), WAIT)))
+                        .noneMatch(answer -> answer.isOneOf("E!"));
+            }
+            return new ProtocolComparison(postgres::exchange, mainstay::exchange)
+                    .run(
+                            Long.getLong("protocol.seed", first),
+                            Integer.getInteger("protocol.cases", count));
+        }
     }
 
     List<String> run(long first, int count) throws IOException {
@@ -50,19 +51,22 @@ public final class ProtocolComparison {
             var steps = new StepGenerator(seed).steps();
             var outcome = compare(steps);
             if (outcome.differs()) {
-                findings.add("seed " + seed + ": " + shrink(outcome));
+                outcome = shrink(outcome);
+                findings.add("seed " + seed + ": " + outcome);
                 System.out.println(findings.getLast());
+            }
+            if (outcome.isBroken()) {
+                break;
             }
         }
         return findings;
     }
 
-    /// Leaves out ever shorter runs of steps. A withheld answer ends that, since each further
-    /// attempt could take a whole timeout.
+    /// Leaves out ever shorter runs of steps. A broken connection ends the attempts.
     private Outcome shrink(Outcome found) throws IOException {
         var least = found;
         for (int length : new int[] {16, 8, 4, 3, 2, 1, 1}) {
-            for (int end = least.steps.size(); end > 0 && !least.isSilent(); end -= length) {
+            for (int end = least.steps.size(); end > 0 && !least.isBroken(); end -= length) {
                 var fewer = new ArrayList<>(least.steps);
                 fewer.subList(Math.max(0, end - length), end).clear();
                 var outcome = compare(fewer);
@@ -73,14 +77,14 @@ public final class ProtocolComparison {
     }
 
     private Outcome compare(List<List<Message>> steps) throws IOException {
-        var messages = new ArrayList<>(List.of(query("do 'begin delete from wire.t; end'")));
+        var messages = new ArrayList<Message>();
         steps.forEach(messages::addAll);
         messages.addAll(
                 List.of(
                         SYNC,
                         query("commit"),
-                        query("reset client_encoding"),
-                        query(StepGenerator.CONTENT),
+                        query("discard all"),
+                        query(StepGenerator.CONTENT + "; delete from wire.t"),
                         WAIT));
         return new Outcome(steps, postgres.answer(messages), mainstay.answer(messages));
     }
@@ -89,11 +93,12 @@ public final class ProtocolComparison {
             List<List<Message>> steps, List<Message> expected, List<Message> actual) {
 
         boolean differs() {
-            return !expected.equals(actual) || isSilent();
+            return !expected.equals(actual) || isBroken();
         }
 
-        boolean isSilent() {
-            return actual.contains(Conversation.SILENCE) || expected.contains(Conversation.SILENCE);
+        /// Returns whether a server has withheld an answer, or has closed the connection.
+        boolean isBroken() {
+            return expected.getLast().isOneOf("!") || actual.getLast().isOneOf("!");
         }
 
         @Override

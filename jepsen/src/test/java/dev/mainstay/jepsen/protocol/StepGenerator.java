@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
 
-/// Generates the steps of one connection. A step is a list of messages that waits only where a
-/// server must flush, and that ends each COPY which it begins. So any steps may be left out.
+/// Generates the steps of one case. A step is a list of messages that waits only where a server
+/// must flush, and that ends each COPY which it begins. So any steps may be left out.
 final class StepGenerator {
 
     static final String SCHEMA =
@@ -63,16 +63,15 @@ final class StepGenerator {
             savepoint s
             rollback to s
             set client_encoding = 'UTF8'
-            set local client_encoding = 'LATIN1'
+            select set_config('client_encoding', 'LATIN1', true), '@'
             show client_encoding
-            declare p cursor for select generate_series(1, 4)
-            declare p binary cursor with hold for select generate_series(1, 4)
-            fetch 2 from p
-            close p
+            declare c cursor for select generate_series(1, 4)
+            declare c binary cursor with hold for select generate_series(1, 4)
+            fetch 2 from c
+            close c
             prepare s as select generate_series(1, 3)
             deallocate s
             deallocate all
-            discard all
             """
                     .lines()
                     .toList();
@@ -101,7 +100,7 @@ final class StepGenerator {
                 case 0, 1 ->
                         steps.add(List.of(query(sql() + (values.oneIn(3) ? "; " + sql() : ""))));
                 case 2 -> steps.add(copyIn());
-                case 3 -> steps.add(List.of(single()));
+                case 3 -> steps.add(values.oneIn(5) ? discardInPipeline() : List.of(single()));
                 case 4, 5 -> withParameter(steps);
                 default -> extended(steps, sql(), 0, List.of());
             }
@@ -112,7 +111,17 @@ final class StepGenerator {
                 default -> {}
             }
         }
+        steps.replaceAll(StepGenerator::closingPortal);
         return steps;
+    }
+
+    /// A failed Query leaves PostgreSQL an unnamed portal, whose Execute can end the connection.
+    private static List<Message> closingPortal(List<Message> step) {
+        var messages = new ArrayList<>(step);
+        if (step.getFirst().type() == 'Q') {
+            messages.add(new Message('C', "P\0"));
+        }
+        return messages;
     }
 
     private String sql() {
@@ -130,13 +139,13 @@ final class StepGenerator {
     }
 
     private Message single() {
-        var target = values.pick('S' + statement(), 'P' + portal()) + '\0';
+        var target = values.pick('S' + statement(), 'P' + portal(), "Pc") + '\0';
         var arguments =
                 int2(1) + int2(random.nextInt(2)) + int2(2) + counted(values.word()).repeat(2);
         return values.pick(
                 List.of(
                         bind(portal(), statement(), 0, List.of(), random.nextInt(2)),
-                        execute(portal(), random.nextInt(3)),
+                        execute(values.pick(portal(), "c"), random.nextInt(3)),
                         new Message('D', target),
                         new Message('C', target),
                         new Message('F', int4(TEXTCAT_OID) + arguments + int2(random.nextInt(2))),
@@ -157,7 +166,8 @@ final class StepGenerator {
 
     private void extended(
             List<List<Message>> steps, String sql, int format, List<String> arguments) {
-        var statement = statement();
+        // A value must not meet the statement of another step, for whose type it is only noise.
+        var statement = arguments.isEmpty() ? statement() : "typed" + steps.size();
         var portal = portal();
         var messages = new ArrayList<Message>();
         messages.add(parse(statement, sql));
@@ -186,12 +196,23 @@ final class StepGenerator {
         }
     }
 
+    /// DISCARD ALL stands for the statements that must be alone in their transaction.
+    private List<Message> discardInPipeline() {
+        var messages = new ArrayList<>(List.of(SYNC));
+        for (var sql :
+                List.of(values.pick("", "commit", "select 1", "discard all"), "discard all")) {
+            messages.addAll(List.of(parse("", sql), bind("", "", 0, List.of(), 0), execute("", 0)));
+        }
+        return messages;
+    }
+
     private List<Message> copyIn() {
         var format = values.pick("text", "csv", "binary");
+        // PostgreSQL stores unchecked bytes from a COPY in SQL_ASCII, and then cannot read them.
+        boolean namesEncoding = values.oneIn(6) || values.encoding().equals("SQL_ASCII");
         var sql =
-                "copy wire.t (v) from stdin (format "
-                        + format
-                        + (values.oneIn(6) ? ", encoding 'WIN1252')" : ")");
+                "copy wire.t (v) from stdin (format %s%s)"
+                        .formatted(format, namesEncoding ? ", encoding 'WIN1252'" : "");
         var messages = new ArrayList<Message>();
         if (values.oneIn(2)) {
             messages.add(query(sql));
@@ -209,11 +230,15 @@ final class StepGenerator {
             messages.add(WAIT);
         }
         var data = values.copyData(format);
+        boolean fails = values.oneIn(6);
+        if (fails) {
+            // Both servers read ahead, so with bad data their buffers would decide on the error.
+            data = format.equals("binary") ? "PGCOPY" : values.pick("", "a\nb", "a\n\\.\n");
+        }
         int cut = random.nextInt(data.length() + 1);
         messages.add(new Message('d', data.substring(0, cut)));
         messages.add(new Message('d', data.substring(cut)));
-        messages.add(
-                values.oneIn(6) ? new Message('f', values.letter() + '\0') : new Message('c', ""));
+        messages.add(fails ? new Message('f', values.letter() + '\0') : new Message('c', ""));
         return messages;
     }
 }

@@ -87,6 +87,9 @@ final class PgClient implements SessionClient {
 
     /// Writes ParameterStatus for the settings that have changed.
     void reportSettings(Session session) {
+        if (undeliverable != null) {
+            return;
+        }
         session.settings()
                 .report((name, value) -> {
                     out.begin('S')

@@ -1,9 +1,9 @@
 package dev.mainstay.sql.function;
 
-import dev.mainstay.sql.type.Codec;
-import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.seed.Seed;
 import dev.mainstay.sql.type.Bytes;
+import dev.mainstay.sql.type.Codec;
+import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.TypeNames;
@@ -103,11 +103,18 @@ final class CodecFunctions {
             if (!send.equals("-") && known.add(send)) {
                 builtins.one(
                         send,
-                        (call, a) -> send(call.argumentType(0).codec(), Objects.requireNonNull(a), call.env().formats()));
+                        (call, a) ->
+                                send(
+                                        call.argumentType(0).codec(),
+                                        Objects.requireNonNull(a),
+                                        call.env().formats()));
             }
         }
     }
 
-/// Returns a value's binary form, whose texts are in the client's encoding.
-private static Bytes send(Codec codec, Object value, Formats formats) { return Bytes.wrap(formats.encoding().isUtf8() ? codec.encode(value) : codec.encode(value, formats)); }
+    /// Returns a value's binary form, whose texts are in the client's encoding.
+    private static Bytes send(Codec codec, Object value, Formats formats) {
+        return Bytes.wrap(
+                formats.encoding().isUtf8() ? codec.encode(value) : codec.encode(value, formats));
+    }
 }

@@ -29,7 +29,7 @@ public final class Portal {
     public final CompiledStatement compiled;
     public final @Nullable Object[] arguments;
     public final short[] formats;
-    final Options options;
+    public final Options options;
     final long createdMicros = SessionClock.micros();
 
     /// The portal's sequence number within its session.

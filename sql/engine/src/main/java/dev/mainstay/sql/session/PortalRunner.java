@@ -96,6 +96,7 @@ final class PortalRunner {
                             Session.NO_ARGUMENTS,
                             RunningStatement.TEXT,
                             Portal.Options.NONE);
+            context.portals.claim("");
             context.interrupts.hold(portal);
             try {
                 return run(portal, 0, true, true);
@@ -128,10 +129,6 @@ final class PortalRunner {
                 runsNext && arguments.isRepeatable() ? one -> read(context, one, arguments) : null;
         boolean isCurrent = finishParse(named, forDryRun);
         var compiled = named.compiled;
-        if (!compiled.isEmpty()) {
-            context.block.checkNotFailed(compiled.source().statement());
-            context.block.start(context.env.statementMicros());
-        }
         int expected = compiled.parameterTypes().size();
         if (arguments.count() != expected) {
             throw SqlErrors.protocolViolation(
@@ -142,6 +139,9 @@ final class PortalRunner {
                             + "\" requires "
                             + expected);
         }
+        context.block.checkNotFailed(compiled.source().statement());
+        context.block.start(context.env.statementMicros());
+        context.portals.claim(name);
         if (!compiled.isEmpty()) {
             if (!isCurrent) {
                 compiled =
@@ -152,11 +152,7 @@ final class PortalRunner {
             named.compiled = compiled;
             named.countRun(context.settings);
         }
-        if (compiled.prepared() != null) {
-            compiled.prepared().check();
-        }
-        checkFormats(compiled, formats);
-        var values = read(context, compiled, arguments);
+        var values = readAndCheck(name, compiled, arguments, formats);
         var portal = newPortal(name, compiled, values, formats, Portal.Options.NONE);
         portal.statementName = statement;
         context.log.statements.bound(portal);
@@ -193,9 +189,31 @@ final class PortalRunner {
         return isBound;
     }
 
+    /// Returns the arguments of a Bind. As in PostgreSQL, an error leaves a failed portal.
+    private @Nullable Object[] readAndCheck(
+            String name, CompiledStatement compiled, BoundArguments arguments, short[] formats) {
+        try {
+            var values = read(context, compiled, arguments);
+            if (compiled.prepared() != null) {
+                compiled.prepared().check();
+            }
+            checkFormats(compiled, formats);
+            return values;
+        } catch (SqlException e) {
+            context.portals.addFailed(
+                    newPortal(
+                            name,
+                            CompiledStatement.EMPTY,
+                            Session.NO_ARGUMENTS,
+                            formats,
+                            Portal.Options.NONE));
+            throw e;
+        }
+    }
+
     private static void checkFormats(CompiledStatement compiled, short[] formats) {
         int columns = compiled.columns() == null ? 0 : compiled.columns().size();
-        if (formats.length > 1 && formats.length != columns) {
+        if (compiled.columns() != null && formats.length > 1 && formats.length != columns) {
             throw SqlErrors.protocolViolation(
                     "bind message has "
                             + formats.length
@@ -238,10 +256,16 @@ final class PortalRunner {
         retryAtSync = isAlone ? retryFromHere(() -> executeAgain(portal, max)) : null;
         boolean isCurrent = portal.equals(justBound) && boundAt == context.statement();
         justBound = null;
+        context.needsImmediateCommit = false;
         runBound(portal, max, isCurrent);
         endOfExecute = isAlone ? client.position() : 0;
-        if (statement instanceof TransactionStmt) {
-            commitImplicit();
+        if (statement instanceof TransactionStmt || context.needsImmediateCommit) {
+            runWithRetry(context.needsImmediateCommit ? retryAtSync : null, this::commitImplicit);
+            if (context.block.state() == TransactionBlock.State.IDLE) {
+                // The portal ends with its transaction, and the pipeline begins another one.
+                context.portals.remove(portal.name);
+                forgetAttempt();
+            }
         }
     }
 

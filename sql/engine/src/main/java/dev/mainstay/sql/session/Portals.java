@@ -3,11 +3,10 @@ package dev.mainstay.sql.session;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.Backend;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -17,9 +16,8 @@ public final class Portals {
     private final Map<String, Portal> byName = new LinkedHashMap<>();
     private long created;
 
-    /// The names of the portals that an error has closed. They are kept until the failed block
-    /// ends.
-    private final Set<String> failed = new HashSet<>();
+    /// The portals that an error has closed. They keep their names until the failed block ends.
+    private final Map<String, Portal> failed = new HashMap<>();
 
     /// Returns the number of portals created so far.
     public long created() {
@@ -32,15 +30,28 @@ public final class Portals {
 
     /// Adds a portal. Only the unnamed portal may replace an existing one.
     public void add(Portal portal) {
-        var before = byName.get(portal.name);
-        if (before != null) {
-            if (!portal.name.isEmpty()) {
-                throw new SqlException(
-                        SqlState.DUPLICATE_CURSOR, "cursor \"" + portal.name + "\" already exists");
-            }
-            before.close();
-        }
+        claim(portal.name);
         byName.put(portal.name, portal);
+    }
+
+    /// Frees the name of the unnamed portal, or fails with 42P03 if another name is taken.
+    void claim(String name) {
+        if (name.isEmpty()) {
+            remove(name);
+        } else if (byName.containsKey(name) || failed.containsKey(name)) {
+            throw new SqlException(
+                    SqlState.DUPLICATE_CURSOR, "cursor \"" + name + "\" already exists");
+        }
+    }
+
+    /// Notes a portal that has failed before it was added.
+    void addFailed(Portal portal) {
+        failed.put(portal.name, portal);
+    }
+
+    Portal getEvenIfFailed(String name) {
+        var closed = failed.get(name);
+        return closed == null ? get(name, "portal") : closed;
     }
 
     public @Nullable Portal find(String name) {
@@ -105,13 +116,15 @@ public final class Portals {
 
     /// Like [#endTransaction], for a failed block that has not ended yet.
     void fail() {
-        var names = Set.copyOf(byName.keySet());
+        var all = new HashMap<>(failed);
+        all.putAll(byName);
         endTransaction();
-        failed.addAll(names);
+        all.keySet().removeAll(byName.keySet());
+        failed.putAll(all);
     }
 
     boolean hasFailed(String name) {
-        return failed.contains(name) && !byName.containsKey(name);
+        return failed.containsKey(name);
     }
 
     /// Expires the portals' snapshots; see [Portal#expire]. If a portal created after `untilMicros`
@@ -128,6 +141,7 @@ public final class Portals {
 
     /// Closes the portals created since a savepoint.
     public void rollbackTo(long number) {
+        failed.clear();
         removeIf(portal -> portal.number >= number);
     }
 

@@ -80,7 +80,6 @@ public final class Session implements AutoCloseable {
     private void run(String text) {
         activity.run(text);
         context.lostCommits.report();
-        context.portals.remove("");
         context.statements.remove("");
         var commands = context.replication;
         if (commands != null && commands.run(text)) {
@@ -122,8 +121,6 @@ public final class Session implements AutoCloseable {
         activity.run(text);
         if (name.isEmpty()) {
             context.statements.remove("");
-        } else {
-            context.statements.checkFree(name);
         }
         var sources = context.engine().parse(text, context.client::sendNotice);
         if (sources.size() > 1) {
@@ -188,7 +185,10 @@ public final class Session implements AutoCloseable {
     }
 
     public StatementDescription describePortal(String name) {
-        var portal = context.portals.get(name, "portal");
+        var portal = context.portals.getEvenIfFailed(name);
+        if (portal.columns() != null) {
+            context.block.checkNotFailed(null);
+        }
         return new StatementDescription(List.of(), portal.columns(), portal.formats);
     }
 
@@ -196,13 +196,14 @@ public final class Session implements AutoCloseable {
     ///
     /// @param max the most rows to send; 0 for all
     public void execute(String name, long max) {
-        if (context.portals.hasFailed(name)) {
-            context.block.checkNotFailed(null);
-        }
-        var portal = context.portals.get(name, "portal");
+        var portal = context.portals.getEvenIfFailed(name);
         if (portal.compiled.isEmpty()) {
             context.client.completeEmpty();
             return;
+        }
+        if (context.portals.hasFailed(name)) {
+            context.block.checkNotFailed(null);
+            throw portal.cannotRun();
         }
         activity.run(portal.compiled.source().text());
         context.lostCommits.report();

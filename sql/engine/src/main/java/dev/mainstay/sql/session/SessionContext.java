@@ -94,6 +94,9 @@ public final class SessionContext {
     /// Whether the current statement shares an implicit transaction with other statements.
     public boolean isInImplicitBlock;
 
+    /// Whether the statement must be alone in its transaction, which so does not wait for Sync.
+    boolean needsImmediateCommit;
+
     /// Whether the current statement is one of several in a simple query. PostgreSQL treats such a
     /// query as a transaction block.
     public boolean isInMultiStatementQuery;
@@ -506,6 +509,11 @@ public final class SessionContext {
 
     /// Throws 25001 unless the statement is a transaction of its own.
     public void checkAlone(String tag) {
+        needsImmediateCommit = !isInside();
+        if (!block.isOpen() && isInImplicitBlock && !isInMultiStatementQuery && !isInside()) {
+            throw new SqlException(
+                    SqlState.ACTIVE_SQL_TRANSACTION, tag + " cannot be executed within a pipeline");
+        }
         if (block.isOpen() || (isInImplicitBlock && !isInside())) {
             throw new SqlException(
                     SqlState.ACTIVE_SQL_TRANSACTION,

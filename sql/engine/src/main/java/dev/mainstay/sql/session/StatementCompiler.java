@@ -83,9 +83,12 @@ public final class StatementCompiler {
                     case ExplainStmt explain -> UtilityColumns.of(explain);
                     case WaitStmt _ -> UtilityColumns.WAIT;
                     case VariableShowStmt show -> UtilityColumns.of(show);
-                    case ExecuteStmt execute ->
+                    // A missing statement or cursor is an error only at execution.
+                    case ExecuteStmt execute when context.statements.find(execute.name()) != null ->
                             context.statements.get(execute.name()).compiled.columns();
-                    case FetchStmt fetch when !fetch.ismove() ->
+                    case FetchStmt fetch
+                            when !fetch.ismove()
+                                    && context.portals.find(fetch.portalname()) != null ->
                             context.portals.get(fetch.portalname(), "cursor").columns();
                     default -> null;
                 };

@@ -1,8 +1,8 @@
 package dev.mainstay.sql.copy;
 
 import dev.mainstay.sql.type.Encoding;
-import java.nio.ByteBuffer;
 import dev.mainstay.statemachine.tuning.Thresholds;
+import java.nio.ByteBuffer;
 
 /// Checks COPY data and converts it to UTF-8, before it is cut into lines and fields. In SJIS, GBK
 /// and their like the second byte of a character may look like a backslash or a delimiter.
@@ -37,7 +37,7 @@ final class Utf8Source implements CopySource {
                                 raw[next] == 0 || (raw[next] & 0xFF) >= 0xFE
                                         ? "The data may be UTF-16. Convert it to UTF-8."
                                         : "Name the encoding of the data with the option"
-                                              + " ENCODING.");
+                                                + " ENCODING.");
             }
             if (isOver) {
                 return -1;

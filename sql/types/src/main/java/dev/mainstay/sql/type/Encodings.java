@@ -10,11 +10,12 @@ import org.jspecify.annotations.Nullable;
 /// The supported encodings by name, for `client_encoding`, COPY and `convert`.
 public final class Encodings {
 
-    // Where PostgreSQL's tables differ from the JDK's, in the notation of CharacterMap.
+    // Where PostgreSQL's tables differ from the JDK's, in the notation of CharacterMap. The code
+    // point ffffffff means none.
     private static final String EUC_JP =
             """
             a1bd=2015 a1c2=2225 a1dd=ff0d a1c1=ff5e a1f1=ffe0 a1f2=ffe1 a2cc=ffe2 ade2=2116
-            8fa2c3<a6 8fa2c3=ffe4
+            8fa2c3<a6 8fa2c3=ffe4 8fa2b7=ffffffff
             """;
     private static final String SJIS =
             """

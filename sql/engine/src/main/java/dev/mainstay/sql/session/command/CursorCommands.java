@@ -58,7 +58,7 @@ final class CursorCommands {
                         statement.portalname(),
                         compiled,
                         arguments,
-                        statement.isBinary() ? BINARY : TEXT,
+                        TEXT,
                         new Portal.Options(statement.isBinary(), statement.isHold(), isScroll),
                         context.portals.newNumber());
         portal.keyedTables = Objects.requireNonNull(compiled.prepared()).keyedTables();
@@ -139,9 +139,10 @@ final class CursorCommands {
         var result = new MaterializedRows(context.settings.limits().workMemoryBytes());
         try {
             long count = portal.run(() -> move(portal, statement, result));
+            var formats = portal.options.isBinary() ? BINARY : TEXT;
             return statement.ismove()
                     ? RunningStatement.counted("MOVE", count)
-                    : new RunningStatement(portal.columns(), result, "FETCH", true, portal.formats);
+                    : new RunningStatement(portal.columns(), result, "FETCH", true, formats);
         } catch (RuntimeException | Error e) {
             result.close();
             throw e;

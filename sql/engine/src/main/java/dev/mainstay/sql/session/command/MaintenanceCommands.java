@@ -6,7 +6,6 @@ import dev.mainstay.sql.ast.SessionStmt.DiscardMode;
 import dev.mainstay.sql.ast.SessionStmt.DiscardStmt;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.error.SqlErrors;
-import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.session.RunningStatement;
 import dev.mainstay.sql.session.SessionContext;
@@ -32,11 +31,7 @@ final class MaintenanceCommands {
     RunningStatement discard(DiscardStmt statement) {
         boolean canRetry = context.attempt.canRetry() && !context.isInside();
         if (statement.target() == DiscardMode.ALL) {
-            if (context.block.isOpen() || context.isInImplicitBlock) {
-                throw new SqlException(
-                        SqlState.ACTIVE_SQL_TRANSACTION,
-                        "DISCARD ALL cannot run inside a transaction block");
-            }
+            context.checkAlone("DISCARD ALL");
             context.portals.removeAll();
             context.settings.set("session_authorization", (String) null, false);
             context.settings.resetAll();

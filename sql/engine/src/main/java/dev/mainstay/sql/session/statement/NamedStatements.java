@@ -91,8 +91,9 @@ public final class NamedStatements {
         byName.remove(name);
     }
 
+    /// Removes all statements but the unnamed one.
     public void clear() {
-        byName.clear();
+        byName.keySet().removeIf(name -> !name.isEmpty());
     }
 
     /// Returns an action that restores the statements that exist now.

@@ -1,0 +1,11 @@
+select convert_to('①～－∥―￠№', 'EUC_JP'), convert_to('Ⅰ№〜¥①¢', 'SJIS'), convert_to('€⊕', 'GBK'), convert_to('︐ḿ龴😀', 'GB18030'), convert_to('㉾', 'UHC');
+select convert_from('\xada1a1c1a1dd', 'EUC_JP'), convert_from('\x8754fa4a5c8160', 'SJIS'), convert_from('\xa6d9a8bc', 'GB18030'), convert_from('\xaa', 'LATIN10'), convert_from('\xe6', 'win');
+select convert_from('\x8fa2b7', 'EUC_JP');
+select convert_to('µ', 'SJIS');
+select convert_to('¥', 'EUC_JP');
+select convert_to('€', 'iso-8859-1');
+select convert_from('\x81', 'WIN1252');
+select convert_from('\x8120', 'SJIS');
+select convert_from('\xeda080', 'UTF8');
+select convert('\xe9', 'LATIN1', 'SQL_ASCII'), convert('\xe9', 'SQL_ASCII', 'LATIN1'), convert('\x81', 'WIN1252', 'WIN1252');
+select length('\xc3a9', 'SQL_ASCII'), length('\x81', 'WIN1252'), pg_char_to_encoding('iso-8859-1');
