@@ -49,6 +49,35 @@ class MoveInTest {
             "SELECT slot_name FROM pg_replication_slots WHERE database = current_database()"
                     + " UNION ALL SELECT pubname FROM pg_publication WHERE pubname ~ 'move_in'";
 
+    private static final String OBSTACLES =
+            """
+            CREATE ROLE checked PASSWORD 'secret';
+            CREATE EXTENSION seg; CREATE EXTENSION pgcrypto;
+            CREATE TABLE parts (id int PRIMARY KEY, size seg);
+            CREATE TABLE cards (id int PRIMARY KEY,
+                hash bytea DEFAULT digest('', 'md5'),
+                pin bytea DEFAULT pgp_sym_encrypt('', ''));
+            CREATE FUNCTION plain() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN
+                new.body := to_ascii(new.body) || seg_size('1'); -- pg_ls_dir('.')
+                EXECUTE 'SELECT pg_read_file($1)' USING 'a'; RETURN new; END$$;
+            CREATE EXTENSION earthdistance CASCADE; CREATE EXTENSION tablefunc;
+            CREATE POLICY small ON cards USING (xml_is_well_formed_content(id::text));
+            CREATE VIEW of_parts AS TABLE parts;
+            CREATE TABLE docs (id int PRIMARY KEY, tags text[], shapes polygon[],
+                body text CHECK (xml_is_well_formed(body)));
+            CREATE INDEX by_tag ON docs USING gist (point(id, id));
+            CREATE TABLE keyless AS SELECT 1 AS n; DELETE FROM keyless;
+            CREATE UNLOGGED TABLE cache AS SELECT 1 AS n;
+            CREATE TYPE mood AS ENUM ('glad');
+            CREATE TABLE moods (m mood, a mood[]) PARTITION BY HASH ((a[1]));
+            CREATE TABLE by_mood PARTITION OF moods
+                FOR VALUES WITH (MODULUS 2, REMAINDER 0);
+            CREATE TABLE lists (LIKE moods) PARTITION BY HASH (a);
+            CREATE TABLE by_list PARTITION OF lists
+                FOR VALUES WITH (MODULUS 2, REMAINDER 0);
+            SELECT lo_create(0), pg_stat_force_next_flush()
+            """;
+
     /// All of it is legal on the source, and none of it may harm the source or stop the copy.
     private static final String AWKWARD_SCHEMA =
             """
@@ -156,36 +185,7 @@ class MoveInTest {
 
     @Test
     void theCheck_namesEveryObstacle_andChangesNothing() throws Exception {
-        var move =
-                new Move(
-                        "obstacles",
-                        """
-                        CREATE ROLE checked PASSWORD 'secret';
-                        CREATE EXTENSION seg; CREATE EXTENSION pgcrypto;
-                        CREATE TABLE parts (id int PRIMARY KEY, size seg);
-                        CREATE TABLE cards (id int PRIMARY KEY,
-                            hash bytea DEFAULT digest('', 'md5'),
-                            pin bytea DEFAULT pgp_sym_encrypt('', ''));
-                        CREATE FUNCTION plain() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN
-                            new.body := to_ascii(new.body) || seg_size('1'); -- pg_ls_dir('.')
-                            EXECUTE 'SELECT pg_read_file($1)' USING 'a'; RETURN new; END$$;
-                        CREATE EXTENSION earthdistance CASCADE; CREATE EXTENSION tablefunc;
-                        CREATE POLICY small ON cards USING (xml_is_well_formed_content(id::text));
-                        CREATE VIEW of_parts AS TABLE parts;
-                        CREATE TABLE docs (id int PRIMARY KEY, tags text[], shapes polygon[],
-                            body text CHECK (xml_is_well_formed(body)));
-                        CREATE INDEX by_tag ON docs USING gist (point(id, id));
-                        CREATE TABLE keyless AS SELECT 1 AS n; DELETE FROM keyless;
-                        CREATE UNLOGGED TABLE cache AS SELECT 1 AS n;
-                        CREATE TYPE mood AS ENUM ('glad');
-                        CREATE TABLE moods (m mood, a mood[]) PARTITION BY HASH ((a[1]));
-                        CREATE TABLE by_mood PARTITION OF moods
-                            FOR VALUES WITH (MODULUS 2, REMAINDER 0);
-                        CREATE TABLE lists (LIKE moods) PARTITION BY HASH (a);
-                        CREATE TABLE by_list PARTITION OF lists
-                            FOR VALUES WITH (MODULUS 2, REMAINDER 0);
-                        SELECT lo_create(0), pg_stat_force_next_flush()
-                        """);
+        var move = new Move("obstacles", OBSTACLES);
         var objects = "SELECT datname FROM pg_database UNION ALL SELECT rolname FROM pg_roles";
         var before = query(cluster.sqlPort(0), "postgres", objects);
 
