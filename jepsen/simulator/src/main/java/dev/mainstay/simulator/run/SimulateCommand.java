@@ -1,5 +1,6 @@
 package dev.mainstay.simulator.run;
 
+import dev.mainstay.server.peer.PeerGrpc;
 import dev.mainstay.simulator.machine.Sockets;
 import dev.mainstay.simulator.machine.Statics;
 import dev.mainstay.simulator.rewrite.Rules;
@@ -95,6 +96,8 @@ public final class SimulateCommand implements Callable<Integer> {
             return 2;
         }
         Sockets.install();
+        // Only a JVM's first seed could be preempted in this lazy initialization.
+        var _ = PeerGrpc.getServiceDescriptor();
         while (seeds < count && (keepsGoing || failed.isEmpty())) {
             var plan = Plan.of(seed + seeds++);
             report(Simulation.run(faults == null ? plan : plan.withOnly(faults)));
