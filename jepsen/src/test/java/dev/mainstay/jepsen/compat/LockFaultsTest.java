@@ -119,6 +119,22 @@ class LockFaultsTest {
         }
     }
 
+    @Test
+    void aTransaction_outlastsTheHandoverOfItsSlowLeader_andUnrelatedDdl() throws Exception {
+        try (var holder = connect(leader)) {
+            Queries.rows(holder, "begin");
+            Queries.rows(holder, "insert into t values (2, 0)");
+            var links = arena.links().orElseThrow();
+            for (int other : List.of(follower, third)) {
+                links.delay(leader, other, Duration.ofMillis(120), Duration.ZERO);
+                links.delay(other, leader, Duration.ofMillis(120), Duration.ZERO);
+            }
+            eventually(() -> assertThat(arena.leader().orElse(leader)).isNotEqualTo(leader));
+            run(third, "create table unrelated (id int)");
+            Queries.rows(holder, "commit");
+        }
+    }
+
     private static List<String> run(int node, String text) throws SQLException {
         try (var session = connect(node)) {
             return Queries.rows(session, text);

@@ -38,6 +38,7 @@ import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.spill.TempDirectory;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.txn.store.Recency;
+import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -329,16 +330,24 @@ public final class SqlServer implements AutoCloseable {
     public Runnable holdBack() {
         var self = gateway.status().self();
         if (gateway.conditions().isSlow(self) || gateway.conditions().hasSlowNetwork(self)) {
-            // Its writers and its proof would take seconds, in which nobody else could write.
-            return transactions.locks().prepareSwitchover(Duration.ZERO);
+            // Its writers and its proof may take seconds, in which nobody else could write.
+            var release = transactions.locks().prepareSwitchover(Duration.ZERO);
+            var proof = Thread.startVirtualThread(this::proveLeadership);
+            var _ = Deadline.in(HOLD_BACK).awaitRoundTrip(() -> !proof.isAlive());
+            return release;
         }
         var release = transactions.locks().prepareSwitchover(HOLD_BACK);
+        proveLeadership();
+        return release;
+    }
+
+    private void proveLeadership() {
         try {
             transactions.leaderSnapshots().prove();
-        } catch (SqlException e) {
+        } catch (SqlException | IllegalStateException e) {
+            // A node that is stopping may have closed its store.
             LOG.debug("no majority has confirmed the leader before its switchover", e);
         }
-        return release;
     }
 
     /// Lets open transactions finish before a shutdown. Called after the leadership was
