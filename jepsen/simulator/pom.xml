@@ -15,6 +15,7 @@
     <dependency><groupId>dev.mainstay</groupId><artifactId>server</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>dev.mainstay</groupId><artifactId>jepsen</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId></dependency>
+    <dependency><groupId>io.grpc</groupId><artifactId>grpc-api</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>

@@ -212,6 +212,9 @@ final class SiteCommand {
             throws CommandFailure, BadConfig {
         var _ = target.call("Resume", Map.of("force", Boolean.toString(isForced)));
         Terminal.print("The cluster takes writes.");
+        if (isForced) {
+            Terminal.print("It lacks whatever another cluster has committed since a takeover.");
+        }
         return 0;
     }
 

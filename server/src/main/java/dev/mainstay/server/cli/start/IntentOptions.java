@@ -116,6 +116,9 @@ public final class IntentOptions {
                                         claims -> claims.claimNext(wanted, YieldTo.NOBODY))
                                 .await();
                 Terminal.print("Claimed epoch %d in %s.".formatted(claim.number(), archive));
+                Terminal.print(
+                        "The new cluster lacks whatever the old one has committed after these"
+                            + " data.");
                 explainEffect(
                         new ClaimCall<>(
                                 archive, access, parent, own, EpochClaims::describeUnfenced));

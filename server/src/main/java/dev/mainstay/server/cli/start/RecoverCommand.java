@@ -55,9 +55,7 @@ public final class RecoverCommand implements Callable<Integer> {
         var config = ConfigLoader.load(file);
         if (config.group() != 0) {
             throw new CommandFailure(
-                    "remove node.group from "
-                            + file
-                            + " first: the new cluster has another number");
+                    "remove node.group from " + file + " first: the new cluster has another id");
         }
         if (!recover(starter, config, MemberAddresses.newNumber(), intent, isAgreed)) {
             return 1;
@@ -117,7 +115,7 @@ public final class RecoverCommand implements Callable<Integer> {
                 "The log of %s ends at index %d of term %d; its last change is of %s."
                         .formatted(
                                 name, last.index(), last.term(), BackupHeader.time(last.micros())));
-        Terminal.print("Lost is what the other nodes have acknowledged after that.");
+        Terminal.print("Writes that the other nodes have acknowledged after that are lost.");
         Terminal.print("Writes that were never acknowledged may have happened.");
         Terminal.print("The other nodes' data cannot be used any more: they begin empty.");
     }
