@@ -118,7 +118,7 @@ public final class IntentOptions {
                 Terminal.print("Claimed epoch %d in %s.".formatted(claim.number(), archive));
                 Terminal.print(
                         "The new cluster lacks whatever the old one has committed after these"
-                            + " data.");
+                                + " data.");
                 explainEffect(
                         new ClaimCall<>(
                                 archive, access, parent, own, EpochClaims::describeUnfenced));

@@ -42,6 +42,16 @@ final class GatewayLockSupport implements LeaderLink.LocalStore, RemoteSessionSe
     }
 
     @Override
+    public boolean isRemoved(String member) {
+        return named(member).findAny().isEmpty();
+    }
+
+    @Override
+    public boolean isImpaired(String member) {
+        return named(member).anyMatch(one -> gateway.conditions().isImpaired(one.id()));
+    }
+
+    @Override
     public boolean isSlow(String member) {
         return named(member).anyMatch(one -> gateway.conditions().isSlow(one.id()));
     }

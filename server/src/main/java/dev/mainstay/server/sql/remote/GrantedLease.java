@@ -18,7 +18,7 @@ final class GrantedLease {
     private static final Logger LOG = LoggerFactory.getLogger(GrantedLease.class);
     private static final Duration TICK = Duration.ofMillis(100);
 
-    /// A node that is slow for fewer ticks is not evicted.
+    /// A node that is slow for fewer ticks is not evicted, unless it is impaired.
     private static final int SLOW_TICKS = 12;
 
     /// A node that is silent for more ticks may be dead, and would keep a row until its lease ends.
@@ -121,9 +121,12 @@ final class GrantedLease {
             locks.letOthersPass();
         }
         slowTicks = members.isSlow(node.member()) ? slowTicks + 1 : 0;
-        if (!isConnected && isProbeDue() && members.seemsDead(node.member())) {
+        if ((isSuspect() && members.isRemoved(node.member()))
+                || (!isConnected && isProbeDue() && members.seemsDead(node.member()))) {
             var _ = end();
-        } else if (!isEvicted && slowTicks > SLOW_TICKS && locks.delaysOthers(node.isBehind())) {
+        } else if (!isEvicted
+                && (slowTicks > SLOW_TICKS || (slowTicks > 0 && members.isImpaired(node.member())))
+                && locks.delaysOthers(node.isBehind())) {
             evict(node.member());
         }
     }

@@ -118,6 +118,16 @@ final class LinkedNodes implements LeaderLink.LocalStore, RemoteSessionService.L
     }
 
     @Override
+    public boolean isImpaired(String member) {
+        return false;
+    }
+
+    @Override
+    public boolean isRemoved(String member) {
+        return false;
+    }
+
+    @Override
     public boolean isSlow(String member) {
         return isFollowerSlow;
     }
