@@ -196,13 +196,12 @@ record AnswerComparison(
         var theirs = expected.error().getOrDefault('M', "");
         var ours = actual.error().getOrDefault('M', "");
         if (isPostgres18) {
-            // PostgreSQL 15 lets the difference of distant timestamps wrap around.
-            if (ours.isEmpty() && theirs.equals("interval out of range")) {
-                return statement.text().contains("'294276-12-30 23:59'::timestamp - ");
-            }
-
             return theirs.equals("null value not allowed for object key")
                     && ours.matches("field name must not be null|argument \\d+ cannot be null");
+        }
+        // PostgreSQL 15 lets the difference of distant timestamps wrap around.
+        if (theirs.isEmpty() && ours.equals("interval out of range")) {
+            return statement.text().contains("'294276-12-30 23:59'::timestamp - ");
         }
         boolean isInfinite = actual.rows().toString().contains("infinity");
         return ours.isEmpty()

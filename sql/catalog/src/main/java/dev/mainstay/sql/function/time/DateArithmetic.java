@@ -8,7 +8,6 @@ import static dev.mainstay.sql.function.time.TimeArguments.zone;
 
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Builtins;
-import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.function.StrictArguments;
 import dev.mainstay.sql.type.Interval;
 import dev.mainstay.sql.type.TimeTz;
@@ -56,7 +55,7 @@ final class DateArithmetic {
     }
 
     private static void timestamps(Builtins builtins) {
-        builtins.two("timestamp_mi", (call, a, b) -> difference(call, micros(a), micros(b)))
+        builtins.two("timestamp_mi", (_, a, b) -> subtract(micros(a), micros(b)))
                 .two("timestamp_pl_interval", (_, a, b) -> add(micros(a), interval(b), null))
                 .two("#2548", (_, a, b) -> add(micros(b), interval(a), null))
                 .two("timestamp_mi_interval", (_, a, b) -> subtract(micros(a), interval(b), null))
@@ -125,15 +124,10 @@ final class DateArithmetic {
         return new TimeTz(ofDay(time.micros() + micros), time.secondsWest());
     }
 
-    private static Interval difference(CallSite call, long a, long b) {
+    private static Interval subtract(long a, long b) {
         if (!Timestamps.isFinite(a) || !Timestamps.isFinite(b)) {
             return IntervalArithmetic.infiniteSum(
                     Timestamps.infinitySign(a), -Timestamps.infinitySign(b));
-        }
-        boolean overflows = (a < b) != (a - b < 0);
-        if (overflows && !call.env().catalog().hasShape18()) {
-            // PostgreSQL 15 wraps around, and keys and checks of release 0.3 hold that result.
-            return IntervalArithmetic.justifyHours(new Interval(0, 0, a - b));
         }
         return IntervalArithmetic.justifyHours(
                 IntervalArithmetic.subtract(new Interval(0, 0, a), new Interval(0, 0, b)));
