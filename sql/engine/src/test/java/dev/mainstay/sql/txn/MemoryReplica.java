@@ -213,6 +213,10 @@ public final class MemoryReplica implements ReplicatedStore {
                     if (method.getName().equals("equals")) {
                         return self == arguments[0];
                     }
+                    // The lock stream has no such request, even if its node has just begun to lead.
+                    if (method.getName().equals("releaseEarly")) {
+                        return InvocationHandler.invokeDefault(self, method, arguments);
+                    }
                     if (arguments != null && arguments[0] instanceof LockBatch batch) {
                         return batch.take(
                                 sequences, one -> owner.take(one, false, 0), owner::reduce);

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.function.extension;
 
 import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.memory.CheckedByteStream;
 import dev.mainstay.sql.type.Bytes;
 import java.io.IOException;
@@ -26,6 +27,9 @@ record PgpEncryption(PgpOptions options, boolean isText) {
     private static final int PART = 1 << 14;
 
     Bytes withPassword(byte[] plain, char[] password) {
+        if (options.keyCipher != 0 && options.keyCipher != options.cipher) {
+            throw SqlErrors.notSupported("s2k-cipher-algo must be the same as cipher-algo");
+        }
         return PgpWork.checked(() -> {
             var digest = new BcPGPDigestCalculatorProvider().get(options.digest);
             return encrypt(

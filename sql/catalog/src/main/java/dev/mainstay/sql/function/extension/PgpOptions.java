@@ -54,6 +54,10 @@ final class PgpOptions {
 
     int cipher = algorithm(CIPHERS, "cipher", "aes128");
     int digest = algorithm(DIGESTS, "digest", "sha1");
+
+    /// The cipher of the session key; 0 for that of the data.
+    int keyCipher;
+
     int compression;
     int compressionLevel = 6;
     boolean convertsNewlines;
@@ -78,7 +82,7 @@ final class PgpOptions {
         int number = digits.lookingAt() ? Integer.parseInt(digits.group()) : 0;
         switch (name) {
             case "cipher-algo" -> cipher = algorithm(CIPHERS, "cipher", value);
-            case "s2k-cipher-algo" -> algorithm(CIPHERS, "cipher", value);
+            case "s2k-cipher-algo" -> keyCipher = algorithm(CIPHERS, "cipher", value);
             case "s2k-digest-algo" -> digest = algorithm(DIGESTS, "digest", value);
             case "compress-algo" -> compression = within(number, 0, 3);
             case "compress-level" -> compressionLevel = within(number, 0, 9);

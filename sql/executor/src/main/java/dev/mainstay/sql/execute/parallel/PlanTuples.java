@@ -5,6 +5,8 @@ import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.type.Encoding;
+import dev.mainstay.sql.type.Encodings;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.ObjectNames;
 import dev.mainstay.sql.type.Zone;
@@ -73,6 +75,7 @@ final class PlanTuples {
                     relation.oid();
             case Index index -> index.oid();
             case Zone zone when Zones.find(zone.name()) != null -> zone.name();
+            case Encoding encoding -> encoding.toString();
             case ObjectNames _ -> null;
             case Expr.Param(int number, boolean isExecution, int type, int typmod, int location)
                     when !isExecution ->
@@ -138,6 +141,9 @@ final class PlanTuples {
         }
         if (type == Zone.class) {
             return Objects.requireNonNull(Zones.find((String) value));
+        }
+        if (type == Encoding.class) {
+            return Encodings.named((String) value);
         }
         if (type == int[].class) {
             return Arrays.stream((Object[]) value).mapToInt(Integer.class::cast).toArray();
