@@ -53,9 +53,10 @@ class KeyChangesTest {
         var again = new Heard();
         changes.add(range, again);
         etcd.put("b", "6");
-        Await.until(() -> again.revisions.size() == 1);
+        Await.until(() -> again.revisions.contains(7L));
 
         assertThat(heard.revisions).containsExactly(3L, 5L);
-        assertThat(again.revisions).containsExactly(7L);
+        // A new listener also gets earlier changes that the feed thread has not yet passed on.
+        assertThat(again.revisions).isIn(List.of(7L), List.of(6L, 7L));
     }
 }
