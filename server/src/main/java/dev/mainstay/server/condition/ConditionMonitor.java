@@ -97,6 +97,7 @@ public final class ConditionMonitor implements MemberConditions, AutoCloseable {
         ages.advance(elapsed);
         var membership = local.gateway.membership();
         watch(membership.members());
+        watchForLoss();
         measure(now);
         survey = new Survey(membership.voters().stream().map(Member::id).toList(), reports());
         publish(Assessment.of(survey, ages));
@@ -127,6 +128,21 @@ public final class ConditionMonitor implements MemberConditions, AutoCloseable {
                 && survey.voters().containsAll(List.of(local.id, member.id()));
     }
 
+    private long queueMillis() {
+        return Math.max(loop.queueMillis(), pauses.longestMillis());
+    }
+
+    /// A stall on one link may come from this member's own network, so all links get more polls.
+    private void watchForLoss() {
+        boolean hasStalled = false;
+        for (var watch : watches.values()) {
+            hasStalled |= watch.reviewStalls(queueMillis());
+        }
+        for (var watch : watches.values()) {
+            watch.setPollsOften(hasStalled);
+        }
+    }
+
     private void measure(long now) {
         long committed = local.log.committed().value();
         // A member that gets no entries learns of the commits from its leader's report.
@@ -142,7 +158,6 @@ public final class ConditionMonitor implements MemberConditions, AutoCloseable {
                         .setLeading(local.gateway.leadingTerm() != 0)
                         .setCommitted(committed)
                         .setBusy(loop.isBusy())
-                        .setQueueMillis(loop.queueMillis())
                         .setNetworkMillis(networkMillis())
                         .setDiskFull(local.log.isDiskFull())
                         .setLagMillis(lag.update(now, known, local.applied.getAsLong()));
@@ -175,6 +190,7 @@ public final class ConditionMonitor implements MemberConditions, AutoCloseable {
         return report.setSyncMillis(condition.syncMillis())
                 .setLagMillis(Math.max(report.getLagMillis(), condition.applyMillis()))
                 .setEntryMillis(condition.entryMillis())
+                .setQueueMillis(queueMillis())
                 .setPausedPercent(pauses.percent())
                 .build();
     }

@@ -44,8 +44,8 @@ final class EventLoopMeter {
                 Math.max(fading, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos));
     }
 
-    /// Returns the longest recent wait for the event loop and then for a virtual thread, which is
-    /// the way of an answer from another member.
+    /// Returns the longest recent wait for the event loop and then for a virtual thread. An answer
+    /// from another member waits for both.
     long queueMillis() {
         return queueMillis;
     }

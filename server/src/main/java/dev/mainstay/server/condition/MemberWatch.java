@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,6 +25,11 @@ final class MemberWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemberWatch.class);
 
     private static final Duration PERIOD = Duration.ofMillis(400);
+
+    /// Only frequent polls show within seconds that a few percent of the packets are lost.
+    private static final Duration SHORT_PERIOD = Duration.ofMillis(40);
+
+    private static final Duration STALL_MEMORY = Duration.ofSeconds(5);
     private static final Duration CONNECT_PAUSE = Duration.ofSeconds(4);
     private static final Duration REPORT_VALIDITY = Duration.ofSeconds(2);
 
@@ -53,7 +59,7 @@ final class MemberWatch implements AutoCloseable {
     private final Probes probes;
     private final List<Thread> threads = new ArrayList<>();
 
-    private final RoundTripMeter roundTrips = new RoundTripMeter();
+    private final RoundTripMeter roundTrips = new RoundTripMeter(STALL_MEMORY);
 
     /// The reason for each port whose last new connection failed.
     private final Map<Port, String> failures = new ConcurrentHashMap<>();
@@ -67,6 +73,9 @@ final class MemberWatch implements AutoCloseable {
     /// When the running poll is late; null between two polls. Written by the polling thread.
     private volatile @Nullable Deadline answerDue;
 
+    /// Written by the monitor's thread.
+    private volatile boolean pollsOften;
+
     /// Polling thread only.
     private Deadline reconnectDue = Deadline.in(RECONNECT_TIME);
 
@@ -74,20 +83,20 @@ final class MemberWatch implements AutoCloseable {
     MemberWatch(Member member, Probes probes, BooleanSupplier triesPorts) {
         this.member = member;
         this.probes = probes;
-        start(this::poll);
+        start(this::poll, () -> pollsOften && !isPollFailing ? SHORT_PERIOD : PERIOD);
         for (var port : List.of(Port.GRPC, Port.RAFT, Port.SQL)) {
-            start(new PortCheck(port, triesPorts));
+            start(new PortCheck(port, triesPorts), () -> PERIOD);
         }
     }
 
-    private void start(Runnable step) {
+    private void start(Runnable step, Supplier<Duration> period) {
         threads.add(
                 Thread.ofVirtual()
                         .name("member-watch")
                         .start(() -> {
                             try {
                                 while (true) {
-                                    var next = Deadline.in(PERIOD);
+                                    var next = Deadline.in(period.get());
                                     runSafely(step);
                                     Thread.sleep(next.remaining());
                                 }
@@ -185,6 +194,17 @@ final class MemberWatch implements AutoCloseable {
     @Nullable ConditionReport report() {
         var last = received;
         return last == null || last.expiry.hasPassed() ? null : last.report;
+    }
+
+    /// See [RoundTripMeter#reviewStalls].
+    boolean reviewStalls(long ownQueueMillis) {
+        var last = report();
+        return roundTrips.reviewStalls(
+                Math.max(ownQueueMillis, last == null ? 0 : last.getQueueMillis()));
+    }
+
+    void setPollsOften(boolean pollsOften) {
+        this.pollsOften = pollsOften;
     }
 
     long extraRoundTripMillis() {

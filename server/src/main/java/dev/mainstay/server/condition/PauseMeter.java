@@ -22,8 +22,10 @@ final class PauseMeter implements AutoCloseable {
     private long elapsedMillis;
     private long pausedMillis;
 
-    /// Written by the meter's thread.
+    /// Written by the meter's thread, as is the next field.
     private volatile int percent;
+
+    private volatile long longestMillis;
 
     private final Thread thread =
             Thread.ofPlatform().name("pause-meter").daemon().unstarted(this::run);
@@ -47,6 +49,8 @@ final class PauseMeter implements AutoCloseable {
     }
 
     void slept(long millis) {
+        long fading = Math.min(longestMillis, WINDOW_MILLIS) * 98 / 100;
+        longestMillis = Math.max(fading, millis - SLEEP_MILLIS);
         elapsedMillis += millis;
         if (millis - SLEEP_MILLIS >= LATE_MILLIS) {
             // On average, the pause began in the middle of the sleep.
@@ -64,6 +68,11 @@ final class PauseMeter implements AutoCloseable {
     /// Returns the median of the last seconds. Any thread.
     int percent() {
         return percent;
+    }
+
+    /// Returns the longest recent pause, which fades within a few seconds. Any thread.
+    long longestMillis() {
+        return longestMillis;
     }
 
     @Override

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 record Survey(List<MemberId> voters, Map<MemberId, ConditionReport> reports) {
 
     /// A member is clearly worse if its delay is this many times the majority's.
-    private static final int FACTOR = 4;
+    static final int FACTOR = 4;
 
     /// A port of the voter `to` that the voter `from` cannot reach, although both serve.
     record BrokenLink(MemberId from, MemberId to, FailedConnection failure) {

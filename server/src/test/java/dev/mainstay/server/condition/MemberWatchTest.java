@@ -6,6 +6,7 @@ import dev.mainstay.consensus.Member;
 import dev.mainstay.server.condition.FailedConnection.Port;
 import dev.mainstay.support.Await;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
@@ -54,11 +55,25 @@ class MemberWatchTest {
 
     @Test
     void onlyALastingGrowthOfTheRoundTrip_counts() {
-        var meter = new RoundTripMeter();
+        var meter = new RoundTripMeter(Duration.ofDays(1));
         LongStream.of(200, 200, 200, 900, 500).forEach(meter::add);
         assertThat(meter.extraMillis()).isZero();
         meter.add(600);
         assertThat(meter.extraMillis()).isEqualTo(300);
+    }
+
+    @Test
+    void repeatedStalls_count_unlessABusyProcessExplainsThem() {
+        var meter = new RoundTripMeter(Duration.ofDays(1));
+        LongStream.of(1, 201, 2, 601, 601, 1, 3_000, 1).forEach(meter::add);
+        assertThat(meter.extraMillis()).isZero();
+
+        LongStream.of(221, 1).forEach(meter::add);
+        assertThat(meter.reviewStalls(10)).isTrue();
+        assertThat(meter.extraMillis()).isEqualTo(200);
+
+        assertThat(meter.reviewStalls(180)).isFalse();
+        assertThat(meter.extraMillis()).isZero();
     }
 
     @Test
