@@ -330,7 +330,8 @@ public final class SqlServer implements AutoCloseable {
     public Runnable holdBack() {
         var self = gateway.status().self();
         if (gateway.conditions().isSlow(self) || gateway.conditions().hasSlowNetwork(self)) {
-            // Its writers and its proof may take seconds, in which nobody else could write.
+            // A slow leader may need seconds to finish its open transactions and to confirm that it
+            // leads. Nobody else could write meanwhile, so it waits only briefly.
             var release = transactions.locks().prepareSwitchover(Duration.ZERO);
             var proof = Thread.startVirtualThread(this::proveLeadership);
             var _ = Deadline.in(HOLD_BACK).awaitRoundTrip(() -> !proof.isAlive());

@@ -71,7 +71,8 @@ final class LinkProtocol {
         /// Carries one of the [RecoveryRequests].
         RECOVER('y'),
 
-        /// Sets an owner's `deadlock_timeout`.
+        /// Sets an owner's `deadlock_timeout`, and how long it has waited for former leaders.
+        /// Release 0.4 neither sends nor reads the second value.
         DEADLOCK_TIMEOUT('m'),
 
         /// Locks a row under whichever key it has by then.

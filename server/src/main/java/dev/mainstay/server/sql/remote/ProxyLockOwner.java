@@ -31,8 +31,10 @@ final class ProxyLockOwner {
     private volatile boolean isCancelled;
     private volatile boolean isOver;
 
-    /// Volatile: a request that may wait runs on another thread.
+    /// Volatile, like the next field: a request that may wait runs on another thread.
     private volatile long deadlockMillis = LockOwner.DEFAULT_DEADLOCK_MILLIS;
+
+    private volatile long earlierWaitNanos;
 
     /// Guarded by `this`, like the next field.
     private long term;
@@ -77,8 +79,9 @@ final class ProxyLockOwner {
         create(() -> cache.newSibling(session)).inherit(table, modes);
     }
 
-    void setDeadlockTimeout(long millis) {
-        deadlockMillis = millis;
+    void setTimes(long deadlockMillis, long earlierWaitNanos) {
+        this.deadlockMillis = deadlockMillis;
+        this.earlierWaitNanos = earlierWaitNanos;
     }
 
     private synchronized LeaderLocks.Owner open() {
@@ -145,6 +148,7 @@ final class ProxyLockOwner {
         try {
             var current = open();
             current.setDeadlockTimeout(deadlockMillis);
+            current.setEarlierWait(earlierWaitNanos);
             return taking.apply(current);
         } finally {
             use.unlock();

@@ -44,9 +44,10 @@ final class RemoteLockOwner implements LockOwner {
     private boolean mustCatchUp;
 
     private long deadlockMillis = DEFAULT_DEADLOCK_MILLIS;
+    private long earlierWaitNanos;
 
-    /// The `deadlock_timeout` that the leader has for this owner.
-    private long sentDeadlockMillis = DEFAULT_DEADLOCK_MILLIS;
+    /// Whether the leader has other values of the previous two fields.
+    private boolean hasNewTimes;
 
     /// Whether the leader knows this owner. Guarded by the monitor of the stream's cache.
     private boolean isOpen;
@@ -133,9 +134,10 @@ final class RemoteLockOwner implements LockOwner {
                 }
             }
         }
-        if (deadlockMillis != sentDeadlockMillis) {
-            sentDeadlockMillis = deadlockMillis;
-            sendOneWay(Op.DEADLOCK_TIMEOUT, out -> out.int64(deadlockMillis));
+        if (hasNewTimes) {
+            hasNewTimes = false;
+            sendOneWay(
+                    Op.DEADLOCK_TIMEOUT, out -> out.int64(deadlockMillis).int64(earlierWaitNanos));
         }
     }
 
@@ -169,7 +171,14 @@ final class RemoteLockOwner implements LockOwner {
 
     @Override
     public void setDeadlockTimeout(long millis) {
+        hasNewTimes |= millis != deadlockMillis;
         deadlockMillis = millis;
+    }
+
+    @Override
+    public void setEarlierWait(long nanos) {
+        hasNewTimes |= nanos != earlierWaitNanos;
+        earlierWaitNanos = nanos;
     }
 
     @Override

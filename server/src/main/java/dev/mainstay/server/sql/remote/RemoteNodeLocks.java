@@ -155,7 +155,8 @@ final class RemoteNodeLocks {
             }
             case COMMIT_UNDER -> owner.commitUnder(new TxnId(in.int64(), in.int64()));
             case REDUCE -> owner.reduce(LinkProtocol.decodeLocks(in));
-            case DEADLOCK_TIMEOUT -> owner.setDeadlockTimeout(in.int64());
+            case DEADLOCK_TIMEOUT ->
+                    owner.setTimes(in.int64(), in.remaining() > 0 ? in.int64() : 0);
             case DETACH -> owner.detach();
             case CANCEL -> owner.cancel();
             case RESUME -> owner.resume();

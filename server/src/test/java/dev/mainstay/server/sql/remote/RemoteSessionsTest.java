@@ -10,15 +10,19 @@ import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.txn.lock.DatabaseKeys;
+import dev.mainstay.sql.txn.lock.LockOwner;
+import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.LockStatus;
 import dev.mainstay.sql.txn.lock.LockWait;
 import dev.mainstay.sql.txn.lock.RowLockMode;
 import dev.mainstay.sql.txn.owner.SessionLocks;
+import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.storage.ByteCursor;
 import dev.mainstay.support.Await;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -159,6 +163,29 @@ class RemoteSessionsTest {
 
     private void awaitBlocked(int pid) {
         Await.until("the session is blocked", () -> !leader.locks().blockers(pid).isEmpty());
+    }
+
+    @Test
+    void aRequestThatHasWaitedForAFormerLeader_goesBeforeYoungerOnes() {
+        var request = new LockRequest(Key.copyOf(key(1)), RowLockMode.UPDATE.mode());
+        var first = holder(leader, session(leader, 1, 1), 1);
+        var younger = nodes.link.newLockOwner(LinkedNodes.LEADER, 2, nodes);
+        var older = nodes.link.newLockOwner(LinkedNodes.LEADER, 3, nodes);
+        older.setEarlierWait(TimeUnit.DAYS.toNanos(1));
+        var order = new CopyOnWriteArrayList<LockOwner>();
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (var owner : List.of(younger, older)) {
+                threads.execute(() -> {
+                    var _ = owner.take(request, true, 0);
+                    order.add(owner);
+                    owner.release();
+                });
+                awaitBlocked(owner.equals(younger) ? 2 : 3);
+            }
+            leader.rollback(first);
+        }
+
+        assertThat(order).containsExactly(older, younger);
     }
 
     @ParameterizedTest

@@ -35,6 +35,10 @@ final class LockQueue {
         final Condition wakeUp;
         final long sinceMillis = System.currentTimeMillis();
         final long sinceNanos = System.nanoTime();
+
+        /// When the request was first made, perhaps to a former leader.
+        final long askedNanos;
+
         boolean isGranted;
 
         /// Whether the request was taken from the queue to break a deadlock.
@@ -57,6 +61,7 @@ final class LockQueue {
             this.request = request;
             this.queue = queue;
             this.wakeUp = wakeUp;
+            askedNanos = sinceNanos - owner.earlierWaitNanos;
             awaited = request.isWaitForHolders() ? blockingHolders() : null;
         }
 
@@ -67,11 +72,7 @@ final class LockQueue {
         /// Moves this request to another key, ahead of the requests that were made later.
         void moveTo(LockQueue next) {
             queue.waiters.remove(this);
-            long earlier =
-                    next.waiters.stream()
-                            .takeWhile(other -> other.sinceNanos - sinceNanos <= 0)
-                            .count();
-            next.waiters.add((int) earlier, this);
+            next.waiters.add(next.positionByAge(askedNanos), this);
             queue = next;
             request = new LockRequest(next.key, request.mode());
         }
@@ -175,10 +176,13 @@ final class LockQueue {
     }
 
     /// Returns where a new request of this owner joins the queue. As in PostgreSQL, it goes ahead
-    /// of the first request that already waits for the owner, else last. A request for a row is
-    /// always last: waiters for a row never block each other, so their order only decides whose
-    /// turn is next.
+    /// of the first request that already waits for the owner, else last. Requests for a row are in
+    /// the order of their age: they never block each other, so their order only decides whose turn
+    /// is next.
     int positionFor(Owner owner) {
+        if (owner.earlierWaitNanos > 0 && LockRequest.isRow(key)) {
+            return positionByAge(System.nanoTime() - owner.earlierWaitNanos);
+        }
         int held = waiters.isEmpty() || LockRequest.isRow(key) ? 0 : holders.getOrDefault(owner, 0);
         for (int i = 0; held != 0 && i < waiters.size(); i++) {
             if ((waiters.get(i).request.conflicts() & held) != 0) {
@@ -186,6 +190,11 @@ final class LockQueue {
             }
         }
         return waiters.size();
+    }
+
+    private int positionByAge(long askedNanos) {
+        return (int)
+                waiters.stream().takeWhile(other -> other.askedNanos - askedNanos <= 0).count();
     }
 
     /// Returns the starving waiter that a request for a free row must not overtake, or null. An

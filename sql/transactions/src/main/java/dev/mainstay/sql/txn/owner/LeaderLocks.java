@@ -361,6 +361,11 @@ public final class LeaderLocks {
         }
 
         @Override
+        public void setEarlierWait(long nanos) {
+            owner.earlierWaitNanos = nanos;
+        }
+
+        @Override
         public boolean take(LockRequest request, boolean isWaiting, long timeoutNanos) {
             while (isHeldBack(request)) {
                 pause();

@@ -86,9 +86,12 @@ final class LockKeeper {
     /// seconds.
     <T> T atLeader(Function<LockOwner, T> work) {
         var retry = new LeaderRetry();
-        while (true) {
+        long began = System.nanoTime();
+        for (boolean isRepeated = false; ; isRepeated = true) {
             try {
-                return work.apply(currentOwner());
+                var present = currentOwner();
+                present.setEarlierWait(isRepeated ? System.nanoTime() - began : 0);
+                return work.apply(present);
             } catch (LostException _) {
                 retry.pause(isCancelled);
             }
