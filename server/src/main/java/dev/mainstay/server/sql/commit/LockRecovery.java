@@ -145,13 +145,10 @@ final class LockRecovery implements LockPeers {
     /// done so in time. Runs on the new leader.
     boolean askOthers(long term) {
         link.followLeader();
-        var failed = failedLeader(term);
         var isComplete = new AtomicBoolean(true);
         long began = System.nanoTime();
         forOthers(member -> {
-            boolean hasFailed =
-                    member.id().equals(failed) || gateway.conditions().isSilent(member.id());
-            if (!ask(member, term, hasFailed)) {
+            if (!ask(member, term)) {
                 isComplete.set(false);
                 long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
                 LOG.info("{} has not reclaimed its locks after {} ms", member.id().name(), millis);
@@ -160,7 +157,11 @@ final class LockRecovery implements LockPeers {
         return isComplete.get();
     }
 
-    private boolean ask(Member member, long term, boolean hasFailed) {
+    private boolean hasFailed(Member member, long term) {
+        return member.id().equals(failedLeader(term)) || gateway.conditions().isSilent(member.id());
+    }
+
+    private boolean ask(Member member, long term) {
         boolean isImpaired =
                 gateway.conditions().isImpaired(member.id())
                         || gateway.conditions().isUnreliable(member.id());
@@ -170,7 +171,9 @@ final class LockRecovery implements LockPeers {
                             member,
                             0,
                             0,
-                            hasFailed || isImpaired ? SUSPECT_ANSWER_MILLIS : ANSWER_MILLIS);
+                            hasFailed(member, term) || isImpaired
+                                    ? SUSPECT_ANSWER_MILLIS
+                                    : ANSWER_MILLIS);
             return link.recovery(member, isImpaired ? IMPAIRED_RECLAIM_MILLIS : RECLAIM_MILLIS)
                     .reclaim(term);
         } catch (LostException | SqlException _) {
@@ -263,7 +266,12 @@ final class LockRecovery implements LockPeers {
             Map<Key, Integer> locks,
             CompletableFuture<PastGrants> first) {
         try {
-            var answer = link.recovery(member, ANSWER_MILLIS).pastGrants(term, locks);
+            // Every writer waits for the reclaim that needs this answer.
+            long millis =
+                    hasFailed(member, gateway.status().term())
+                            ? IMPAIRED_RECLAIM_MILLIS
+                            : ANSWER_MILLIS;
+            var answer = link.recovery(member, millis).pastGrants(term, locks);
             if (answer != PastGrants.UNKNOWN) {
                 first.complete(answer);
             }

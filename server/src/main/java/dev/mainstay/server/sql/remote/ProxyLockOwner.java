@@ -34,7 +34,7 @@ final class ProxyLockOwner {
     /// Volatile, like the next field: a request that may wait runs on another thread.
     private volatile long deadlockMillis = LockOwner.DEFAULT_DEADLOCK_MILLIS;
 
-    private volatile long earlierWaitNanos;
+    private volatile @Nullable Long firstAskedNanos;
 
     /// Guarded by `this`, like the next field.
     private long term;
@@ -79,9 +79,9 @@ final class ProxyLockOwner {
         create(() -> cache.newSibling(session)).inherit(table, modes);
     }
 
-    void setTimes(long deadlockMillis, long earlierWaitNanos) {
+    void setTimes(long deadlockMillis, long waitedNanos) {
         this.deadlockMillis = deadlockMillis;
-        this.earlierWaitNanos = earlierWaitNanos;
+        firstAskedNanos = waitedNanos == 0 ? null : System.nanoTime() - waitedNanos;
     }
 
     private synchronized LeaderLocks.Owner open() {
@@ -148,7 +148,7 @@ final class ProxyLockOwner {
         try {
             var current = open();
             current.setDeadlockTimeout(deadlockMillis);
-            current.setEarlierWait(earlierWaitNanos);
+            current.setFirstAsked(firstAskedNanos);
             return taking.apply(current);
         } finally {
             use.unlock();

@@ -20,6 +20,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.BiConsumer;
@@ -44,7 +45,7 @@ final class RemoteLockOwner implements LockOwner {
     private boolean mustCatchUp;
 
     private long deadlockMillis = DEFAULT_DEADLOCK_MILLIS;
-    private long earlierWaitNanos;
+    private @Nullable Long firstAskedNanos;
 
     /// Whether the leader has other values of the previous two fields.
     private boolean hasNewTimes;
@@ -136,8 +137,8 @@ final class RemoteLockOwner implements LockOwner {
         }
         if (hasNewTimes) {
             hasNewTimes = false;
-            sendOneWay(
-                    Op.DEADLOCK_TIMEOUT, out -> out.int64(deadlockMillis).int64(earlierWaitNanos));
+            long waited = firstAskedNanos == null ? 0 : System.nanoTime() - firstAskedNanos;
+            sendOneWay(Op.DEADLOCK_TIMEOUT, out -> out.int64(deadlockMillis).int64(waited));
         }
     }
 
@@ -176,9 +177,9 @@ final class RemoteLockOwner implements LockOwner {
     }
 
     @Override
-    public void setEarlierWait(long nanos) {
-        hasNewTimes |= nanos != earlierWaitNanos;
-        earlierWaitNanos = nanos;
+    public void setFirstAsked(@Nullable Long nanos) {
+        hasNewTimes |= !Objects.equals(nanos, firstAskedNanos);
+        firstAskedNanos = nanos;
     }
 
     @Override

@@ -171,7 +171,7 @@ class RemoteSessionsTest {
         var first = holder(leader, session(leader, 1, 1), 1);
         var younger = nodes.link.newLockOwner(LinkedNodes.LEADER, 2, nodes);
         var older = nodes.link.newLockOwner(LinkedNodes.LEADER, 3, nodes);
-        older.setEarlierWait(TimeUnit.DAYS.toNanos(1));
+        older.setFirstAsked(System.nanoTime() - TimeUnit.DAYS.toNanos(1));
         var order = new CopyOnWriteArrayList<LockOwner>();
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (var owner : List.of(younger, older)) {

@@ -42,9 +42,9 @@ public interface LockOwner {
     /// Sets `deadlock_timeout` for later requests; see [DeadlockVictim].
     void setDeadlockTimeout(long millis);
 
-    /// Sets how long later requests have already waited for former leaders. A request for a row
-    /// thus keeps its place in the queue when the leader changes.
-    void setEarlierWait(long nanos);
+    /// Sets when later requests were first made to a former leader, by [System#nanoTime], or null
+    /// if they are new. A request for a row thus keeps its place in the queue.
+    void setFirstAsked(@Nullable Long nanos);
 
     /// Takes a lock. Returns false if it is not free and `isWaiting` is false. After true, this
     /// node has applied what earlier holders of the lock have committed.

@@ -61,7 +61,7 @@ final class LockQueue {
             this.request = request;
             this.queue = queue;
             this.wakeUp = wakeUp;
-            askedNanos = sinceNanos - owner.earlierWaitNanos;
+            askedNanos = Objects.requireNonNullElse(owner.firstAskedNanos, sinceNanos);
             awaited = request.isWaitForHolders() ? blockingHolders() : null;
         }
 
@@ -180,8 +180,8 @@ final class LockQueue {
     /// the order of their age: they never block each other, so their order only decides whose turn
     /// is next.
     int positionFor(Owner owner) {
-        if (owner.earlierWaitNanos > 0 && LockRequest.isRow(key)) {
-            return positionByAge(System.nanoTime() - owner.earlierWaitNanos);
+        if (owner.firstAskedNanos != null && LockRequest.isRow(key)) {
+            return positionByAge(owner.firstAskedNanos);
         }
         int held = waiters.isEmpty() || LockRequest.isRow(key) ? 0 : holders.getOrDefault(owner, 0);
         for (int i = 0; held != 0 && i < waiters.size(); i++) {

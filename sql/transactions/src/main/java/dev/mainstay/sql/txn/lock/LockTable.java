@@ -82,8 +82,8 @@ public final class LockTable {
         /// Set without the monitor, by the thread that then requests a lock.
         public long deadlockTimeoutMillis = LockOwner.DEFAULT_DEADLOCK_MILLIS;
 
-        /// See [LockOwner#setEarlierWait]. Set like the previous field.
-        public long earlierWaitNanos;
+        /// See [LockOwner#setFirstAsked]. Set like the previous field.
+        public @Nullable Long firstAskedNanos;
 
         /// @param session the session's process id; 0 for the node's own work
         public Owner(long term, int session) {

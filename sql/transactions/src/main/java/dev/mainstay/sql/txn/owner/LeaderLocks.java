@@ -361,8 +361,8 @@ public final class LeaderLocks {
         }
 
         @Override
-        public void setEarlierWait(long nanos) {
-            owner.earlierWaitNanos = nanos;
+        public void setFirstAsked(@Nullable Long nanos) {
+            owner.firstAskedNanos = nanos;
         }
 
         @Override

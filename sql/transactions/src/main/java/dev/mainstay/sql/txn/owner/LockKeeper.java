@@ -90,7 +90,7 @@ final class LockKeeper {
         for (boolean isRepeated = false; ; isRepeated = true) {
             try {
                 var present = currentOwner();
-                present.setEarlierWait(isRepeated ? System.nanoTime() - began : 0);
+                present.setFirstAsked(isRepeated ? began : null);
                 return work.apply(present);
             } catch (LostException _) {
                 retry.pause(isCancelled);
