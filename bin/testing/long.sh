@@ -22,7 +22,7 @@ long_tools() {
     sites | pagila | queries | schedules | streams | postgres18) echo postgres ;;
     replication) echo postgres locales ;;
     recovery | faults | other) echo postgres etcd cc ;;
-    clients) short_tools blackbox ;;
+    clients) short_tools blackbox && echo chromium ;;
     manual) short_tools blackbox && echo prometheus ;;
     kernel) echo root ip mkfs.ext4 cc ;;
     package) echo root postgres etcd curl cc ip ;;

@@ -7,7 +7,7 @@ release_tools() {
   echo git cc postgres
   case $1 in
     short) short_tools blackbox ;;
-    cases) echo etcd locales ;;
+    cases) echo etcd locales node chromium ;;
     rolling | rehearsal) echo curl objcopy ;;
   esac
 }
@@ -44,7 +44,12 @@ release_short() {
   return $rc
 }
 
-release_simulation() { check simulates_alike 1 61 100; }
+release_simulation() {
+  check simulates_alike 1 61 100
+  # Searches have found these: faults that hit one leader after another, and a leader that loses packets.
+  local seed
+  for seed in 10124 30395; do check jepsen/simulate --seed $seed; done
+}
 
 release_torture() {
   case $1 in

@@ -5,7 +5,7 @@ parts=(build modules blackbox checks simulation torture)
 short_tools() {
   case $1 in
     quick | modules) echo git cc ;;
-    blackbox) echo postgres etcd haproxy pgbouncer check_postgres psycopg2 node chromium curl ;;
+    blackbox) echo postgres etcd haproxy pgbouncer check_postgres psycopg2 node curl ;;
     simulation) echo linux ;;
     torture) echo cc ;;
   esac
@@ -86,18 +86,14 @@ short_blackbox() {
 
 short_simulation() { ! can_run simulation linux || check simulates_alike 9 10 11; }
 
-# The torture suite with a seed of this commit, and one planted bug per commit.
+# The torture suite with a seed of this commit.
 short_torture() {
-  local seed bugs
+  local seed
   seed=$(turn)
-  # These take longest to show, up to three minutes: they are left to the long form.
-  mapfile -t bugs < <(mutants | grep -vxE 'ack-before-quorum|lost-position-on-crash|checkpoint-names-wrong-index|commit-after-lost-predecessor|decoder-skips-deletes')
   # A rolling restart, a replaced node and a node that is left behind can each take a minute more.
   # The black-box tests have these faults too. A lasting fault would fill the run, and the limits of
   # `progress` hold only on a machine that does nothing else: the gate has both.
   run_torture_with_leases "$seed" --time 45 --seed "$seed" --without progress \
     --nemesis kill,pause,partition,link,transfer,disk,power,clock,archive
-  # Without a C compiler, the suite has left out the faults that some bugs need to show.
-  can_run "torture's faults of disks, power and clocks, and its planted bug" cc || return 0
-  [ ${#bugs[@]} -gt 0 ] && check convicts "${bugs[seed % ${#bugs[@]}]}"
+  can_run "torture's faults of disks, power and clocks" cc || true
 }

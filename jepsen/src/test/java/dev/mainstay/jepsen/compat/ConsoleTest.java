@@ -19,6 +19,9 @@ import org.junit.jupiter.api.io.TempDir;
 /// Drives the console in headless Chromium against three nodes. The steps are in
 /// `src/test/node/console.js`, which leaves a screenshot of every page in `target/console`.
 @Tag("blackbox")
+@Tag("long")
+@Tag("clients")
+@Tag("release")
 @Needs({"node", "chromium"})
 class ConsoleTest {
 

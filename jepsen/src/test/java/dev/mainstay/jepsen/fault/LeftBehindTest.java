@@ -26,6 +26,8 @@ import org.junit.jupiter.api.Test;
 
 /// Members that come back to a log which no longer holds what they missed.
 @Tag("blackbox")
+@Tag("long")
+@Tag("faults")
 class LeftBehindTest {
 
     private static final Duration RECOVERY = Duration.ofSeconds(60);
@@ -50,6 +52,7 @@ class LeftBehindTest {
     }
 
     @Test
+    @Tag("release")
     void aFollowerLeftBehindThePurgedLog_returnsByCheckpoint_underWrites() throws Exception {
         var leader = cluster.awaitLeader();
         var away = (leader + 1) % cluster.size();
@@ -76,8 +79,6 @@ class LeftBehindTest {
         }
     }
 
-    @Tag("long")
-    @Tag("faults")
     @Test
     void aNodeWhoseDiskWasErased_isRefusedUnderItsOldId_andReturnsAsANewMember() throws Exception {
         var leader = cluster.awaitLeader();
