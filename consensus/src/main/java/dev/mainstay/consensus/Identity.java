@@ -8,6 +8,7 @@ import java.nio.file.StandardCopyOption;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 
@@ -66,12 +67,21 @@ public final class Identity {
     /// Returns the group of the member in this directory, or nothing if no member has completed its
     /// first start there.
     public static OptionalLong groupOf(Path directory) throws IOException {
+        return of(directory).stream().mapToLong(identity -> identity.group).findAny();
+    }
+
+    /// Returns the present id of that member, which changes when its site changes sides.
+    public static Optional<MemberId> memberOf(Path directory) throws IOException {
+        return of(directory).map(Identity::member);
+    }
+
+    private static Optional<Identity> of(Path directory) throws IOException {
         var file = directory.resolve(FILE);
         if (!Files.exists(file) || Files.exists(directory.resolve(Bootstrap.FILE))) {
-            return OptionalLong.empty();
+            return Optional.empty();
         }
         try {
-            return OptionalLong.of(load(directory, file, List.of(), false).group);
+            return Optional.of(load(directory, file, List.of(), false));
         } catch (CannotStartException e) {
             throw new IOException(e.getMessage(), e);
         }

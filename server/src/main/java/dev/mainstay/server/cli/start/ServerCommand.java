@@ -275,13 +275,13 @@ public final class ServerCommand implements Callable<Integer> {
     }
 
     /// Waits until this node sees itself as a member, because the node that was asked may have died
-    /// before it answered.
+    /// before it answered. It also stops for a promotion, which gives this node another id.
     private static void awaitAdded(NodeConfig config, Member self, CommandFailure why)
-            throws CommandFailure, InterruptedException {
+            throws CommandFailure, IOException, InterruptedException {
         var deadline = Deadline.in(ADDED_MAX);
         try (var own =
                 new RemoteAdmin(self.grpcAddress(), ConnectionOptions.inside(config.directory()))) {
-            while (!own.knows(self.id())) {
+            while (!own.knows(Identity.memberOf(config.directory()).orElse(self.id()))) {
                 if (!deadline.sleep(POLL_INTERVAL)) {
                     throw why;
                 }
