@@ -162,7 +162,7 @@ public final class SqlServer implements AutoCloseable {
         var upkeep = new SqlUpkeep(gateway, formats, transactions, cluster, sessions, analyze);
         var server = new SqlServer(gateway, asyncCommits, transactions, sessions, port, upkeep);
         upkeep.addJobs(jobs, eventLog, dependencies, identity);
-        upkeep.addVectorJob(jobs, engine.vectorUpkeep(sessions));
+        upkeep.addVectorJob(jobs, engine, identity, config.raft().diskReserveBytes());
         jobs.everywhere("compare digests", digestCheck::runUpkeep).mayRunLong();
         server.addJobs(dependencies, leaderWait, eventLog, rules);
         return server;

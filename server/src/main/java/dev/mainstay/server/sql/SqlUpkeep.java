@@ -25,7 +25,6 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.log.Secrets;
 import dev.mainstay.sql.maintenance.AutoAnalyze;
 import dev.mainstay.sql.maintenance.IndexUpgrade;
-import dev.mainstay.sql.maintenance.VectorUpkeep;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.session.service.OpenSnapshots;
 import dev.mainstay.sql.setting.SettingRules;
@@ -122,7 +121,10 @@ final class SqlUpkeep implements AutoCloseable {
     }
 
     /// Adds the job that gives vector indexes their graphs, in at most a quarter of the heap.
-    void addVectorJob(Jobs jobs, VectorUpkeep vectors) {
+    void addVectorJob(Jobs jobs, SqlEngine engine, Identity identity, long diskReserveBytes) {
+        var vectors =
+                engine.vectorUpkeep(
+                        sessions, identity.directory().resolve("graphs"), diskReserveBytes);
         long heapBytes = Runtime.getRuntime().maxMemory() / 4;
         var hasWork = new AtomicBoolean();
         Runnable work = () -> hasWork.set(vectors.run(heapBytes, SqlUpkeep::warnOfNoGraph));

@@ -1,7 +1,9 @@
 package dev.mainstay.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertAll;
 
+import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.script.Server;
 import dev.mainstay.sql.txn.MemoryReplica;
 import java.util.List;
@@ -22,8 +24,8 @@ class NearestNeighboursTest {
     private static final int DIMENSIONS = 25;
 
     private final Random random = new Random(1);
-    private final MemoryServer server =
-            new MemoryServer(new MemoryReplica().newTransactionManager(8_000_000));
+    private final MemoryReplica store = new MemoryReplica();
+    private final MemoryServer server = new MemoryServer(store.newTransactionManager(8_000_000));
     private final Server.Connection session = server.connect();
 
     @BeforeEach
@@ -87,6 +89,115 @@ class NearestNeighboursTest {
         run("create index on parted using hnsw (v vector_l2_ops)");
         fill("parted");
         assertExact("select id from parted order by v <-> " + vector() + " limit 5");
+        assertExact(
+                "select id from parted order by v <-> (select v from low where id = 7) limit 5");
+    }
+
+    @Test
+    void stepsAboveTheSearch_readOnlyTheNearestRows() {
+        var distance = "(v <=> " + fillForPlans() + ")";
+        run("create table source (id int primary key, is_shown bool)");
+        run("insert into source select id, id % 3 > 0 from item; analyze source");
+        var queries =
+                """
+                select id from item join source using (id) where is_shown order by ‹D› limit 9
+                select id, is_shown from item left join source using (id) order by ‹D›, id limit 9
+                select id from item where id in (select id from source) order by ‹D› limit 9
+                select id, rank() over (order by ‹D›) from item order by ‹D› limit 9
+                select * from (select id, rank() over (order by ‹D›) r from item) s where r < 9
+                select * from (select id from item order by ‹D›) s limit 9 offset 3
+                with s as (select id, ‹D› d from item) select * from s where d < .01 order by d limit 9
+                select id, ‹D› from item union all select 0, 0.1 order by 2 limit 9
+                select distinct id, ‹D› from item order by 2 limit 9
+                select id from item order by ‹D› fetch first 3 rows with ties
+                select id from item order by ‹D› limit 3 for update skip locked
+                select id from item order by ‹D› limit (select 3)
+                select n.id from (select v from item limit 3) o, lateral (select id from item \
+                join source using (id) where v <=> o.v < 0.1 order by v <=> o.v limit 4) n
+                """;
+        assertAll(
+                queries.lines()
+                        .map(query -> () -> assertReadsFewRows(query.replace("‹D›", distance))));
+    }
+
+    @Test
+    void thresholds_endTheSearch() {
+        var own = fillForPlans();
+        run("create index on item using hnsw (v vector_ip_ops)");
+        var search = "select id from item where %s order by ‹D› limit 9";
+        for (var bound :
+                List.of(
+                        "‹D› < 1e-6",
+                        "0.1 >= ‹D›",
+                        "not ‹D› > 0.1",
+                        "‹D› between 0 and 0.1",
+                        "1 - ‹D› > (select 0.9) and id < 900",
+                        "(2 - ‹D›) / 2 >= 0.95",
+                        "1 / (1 + ‹D›) > 0.9",
+                        "100 * (1 - ‹D›)::numeric > 90",
+                        "round(‹D›::numeric, 8) <= round(2 - 2 * 0.95, 8)",
+                        "(select 1) is null or -‹D› > -0.1")) {
+            assertReadsFewRows(search.formatted(bound).replace("‹D›", "(v <=> " + own + ")"));
+        }
+        assertReadsFewRows(search.formatted("‹D› * -1 > 99").replace("‹D›", "(v <#> " + own + ")"));
+        for (var other :
+                List.of(
+                        "‹D› > 0.5",
+                        "1 - ‹D› < 0.5",
+                        "‹D› < 0.1 or id > 900",
+                        "1 / (‹D› - 0.5) > 1")) {
+            assertExact(search.formatted(other).replace("‹D›", "(v <=> " + own + ")"));
+        }
+
+        // Spring AI passes the vector twice.
+        run("set plan_cache_mode = force_generic_plan");
+        run(
+                "prepare spring as select id, v <=> $1 d from item where v <=> $2 < $3 order by d"
+                        + " limit $4");
+        assertReadsFewRows("execute spring (%s, %s, 0.1, 9)".formatted(own, own));
+        assertThat(run("execute spring (%s, %s, 0.001, 9)".formatted(vector(), own)))
+                .singleElement()
+                .asString()
+                .startsWith("7|");
+        run(
+                """
+                create function match(query vector(25), threshold float, count int)
+                returns table (id int, similarity float) language sql stable as $$
+                  select id, 1 - (v <=> query) from item where 1 - (v <=> query) > threshold
+                  order by v <=> query limit least(count, 200) $$\
+                """);
+        assertReadsFewRows("select * from match(" + own + ", 0.9, 9)");
+    }
+
+    @Test
+    void largeVectors_lieOutsideTheirRows() {
+        run("create table wide (small vector(384), large vector(768))");
+        run("insert into wide (small) values (array_fill(1, array[384]))");
+        assertThat(hasChunks()).isFalse();
+        run("update wide set large = array_fill(1, array[768])");
+        assertThat(hasChunks()).isTrue();
+        assertThat(run("select large <#> large from wide")).containsExactly("-768");
+    }
+
+    private boolean hasChunks() {
+        try (var view = store.open();
+                var chunks = view.records(LargeValue.prefix(0), LargeValue.prefix(-1), false)) {
+            return chunks.next();
+        }
+    }
+
+    /// Leaves the choice of the index to the planner, and returns the vector of row 7 as a literal.
+    private String fillForPlans() {
+        fill("item");
+        run(
+                "create index on item using hnsw (v vector_cosine_ops); analyze item; reset"
+                        + " enable_seqscan");
+        return run("select quote_literal(v) from item where id = 7").getFirst();
+    }
+
+    private void assertReadsFewRows(String query) {
+        assertThat(fetched(query)).as(query).isLessThan(ROWS / 10);
+        assertThat(run(query)).as(query).isEqualTo(exact(query));
     }
 
     @Test
@@ -99,11 +210,15 @@ class NearestNeighboursTest {
                         "select count(*) over () from item order by ‹D› limit 1",
                         "select id from item order by ‹D› desc limit 1",
                         "select id from item order by ‹D› nulls first limit 1",
-                        "select distinct ‹D› from item order by 1 limit 1",
-                        "select id from item join generate_series(7, 8) id using (id)"
-                                + " order by ‹D› limit 2",
-                        "select id from (select 1) s left join item on id = 7 order by ‹D› limit 1",
-                        "select id from item order by ‹D› limit 1 for update")) {
+                        "select ntile(3) over (order by ‹D›) from item order by ‹D› limit 1",
+                        "select id from item order by ‹D›",
+                        "select id from item where ‹D› < 7 limit 5",
+                        "select id from item order by 1 - (‹D›) desc limit 1",
+                        "select id from item order by (‹D›) + 0 limit 1",
+                        "select count(*) from (select from item order by ‹D›) s limit 1",
+                        "select array(select id from item order by ‹D›) limit 1",
+                        "select id from (select 1) s left join item on id = 7 order by ‹D›"
+                                + " limit 1")) {
             var sql = query.replace("‹D›", distance);
             assertThat(run("explain " + sql)).as(query).noneMatch(line -> line.contains("tested"));
         }
@@ -128,12 +243,16 @@ class NearestNeighboursTest {
         assertThat(run(query)).isEqualTo(exact(query));
     }
 
-    /// Returns how many rows the first scan of a vector index returns.
+    /// Returns how many rows the first scan of a vector index returns or rejects.
     private int fetched(String query) {
         var plan = String.join("\n", run("explain (analyze, costs off, timing off) " + query));
-        var scan = Pattern.compile("Index Scan .*rows=(\\d+).*\n *Order By").matcher(plan);
+        var rejected = "(?:\\s+Filter.*\\s+Rows Removed by Filter: (\\d+))?";
+        var scan =
+                Pattern.compile("Index Scan .*rows=(\\d+).*\\s+Order By.*" + rejected)
+                        .matcher(plan);
         assertThat(scan.find()).as(plan).isTrue();
-        return Integer.parseInt(scan.group(1));
+        return Integer.parseInt(scan.group(1))
+                + (scan.group(2) == null ? 0 : Integer.parseInt(scan.group(2)));
     }
 
     private List<String> exact(String query) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.mainstay.sql.maintenance.VectorUpkeep;
 import dev.mainstay.sql.script.Server;
 import dev.mainstay.sql.txn.MemoryReplica;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -37,10 +39,17 @@ class VectorGraphsTest {
     private final Random random = new Random(1);
     private final MemoryReplica store = new MemoryReplica();
     private final MemoryServer server = new MemoryServer(store.newTransactionManager(400_000));
-    private final VectorUpkeep upkeep = server.engine().vectorUpkeep(server.sessions());
     private final Server.Connection session = server.connect();
     private final Server.Connection other = server.connect();
     private final List<String> refused = new ArrayList<>();
+
+    private final Path files;
+    private final VectorUpkeep upkeep;
+
+    VectorGraphsTest(@TempDir Path files) {
+        this.files = files;
+        upkeep = server.engine().vectorUpkeep(server.sessions(), files, 0);
+    }
 
     @BeforeEach
     void createTable() {
@@ -246,7 +255,7 @@ class VectorGraphsTest {
                         new MemoryServer(
                                 new MemoryReplica(store).standby().newTransactionManager());
                 var reader = follower.connect()) {
-            var itsUpkeep = follower.engine().vectorUpkeep(follower.sessions());
+            var itsUpkeep = follower.engine().vectorUpkeep(follower.sessions(), files, 0);
             while (itsUpkeep.run(Long.MAX_VALUE, refused::add)) {}
             run("insert into item values (-1, " + EDGE + ")");
             assertThat(run(reader, AT_EDGE)).isEqualTo(exact(AT_EDGE));

@@ -99,6 +99,7 @@ import dev.mainstay.sql.table.scan.RowChangeTexts;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.type.TypeNames;
 import dev.mainstay.sql.undo.SessionUndo;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -166,8 +167,8 @@ public final class SqlEngine implements Engine {
     }
 
     /// Creates the upkeep of the node's vector indexes.
-    public VectorUpkeep vectorUpkeep(Sessions sessions) {
-        return new VectorUpkeep(transactions, tables.graphs, sessions);
+    public VectorUpkeep vectorUpkeep(Sessions sessions, Path directory, long reserveBytes) {
+        return new VectorUpkeep(transactions, tables.graphs, sessions, directory, reserveBytes);
     }
 
     /// See [CatalogRepair].

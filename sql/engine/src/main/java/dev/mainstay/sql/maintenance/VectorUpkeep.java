@@ -9,14 +9,18 @@ import dev.mainstay.sql.ddl.StorageParameters;
 import dev.mainstay.sql.index.OperatorClass;
 import dev.mainstay.sql.kind.IndexMethod;
 import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.sql.table.layout.TableLayout;
+import dev.mainstay.sql.table.scan.VectorGraphFiles;
 import dev.mainstay.sql.table.scan.VectorGraphs;
 import dev.mainstay.sql.txn.TransactionManager;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Keeps a graph for each vector index of the catalog. It runs on every node, so a follower has the
 /// graphs when it becomes the leader. For one thread at a time.
@@ -25,13 +29,22 @@ public final class VectorUpkeep {
     private final TransactionManager transactions;
     private final VectorGraphs graphs;
     private final Sessions sessions;
+    private final VectorGraphFiles files;
 
     /// The indexes by database, as of `epoch`.
     private Map<Integer, List<VectorGraphs.Wanted>> indexes = Map.of();
 
     private long epoch;
 
-    public VectorUpkeep(TransactionManager transactions, VectorGraphs graphs, Sessions sessions) {
+    /// @param directory where the graphs are kept across restarts
+    /// @param reserveBytes the space that their files leave free on the disk
+    public VectorUpkeep(
+            TransactionManager transactions,
+            VectorGraphs graphs,
+            Sessions sessions,
+            Path directory,
+            long reserveBytes) {
+        files = new VectorGraphFiles(directory, reserveBytes);
         this.transactions = transactions;
         this.graphs = graphs;
         this.sessions = sessions;
@@ -45,7 +58,7 @@ public final class VectorUpkeep {
         if (sessions.currentCatalog().epoch() != epoch) {
             readCatalogs();
         }
-        return graphs.runUpkeep(heapBytes, report);
+        return graphs.runUpkeep(heapBytes, files, report);
     }
 
     private void readCatalogs() {
@@ -59,6 +72,7 @@ public final class VectorUpkeep {
             found.forEach(index -> byStorage.put(index.definition().storage(), index));
         }
         graphs.retain(byStorage);
+        files.retain(byStorage.values().stream().map(VectorGraphs.Wanted::definition).toList());
         indexes = byDatabase;
         epoch = changed.epoch();
     }
@@ -78,14 +92,15 @@ public final class VectorUpkeep {
         for (var table : catalog.relations()) {
             for (var index : table.isPartitioned() ? List.<Index>of() : table.indexes()) {
                 if (index.isValid() && IndexMethod.of(index.method()).isForVectors()) {
-                    found.add(describe(index, catalog));
+                    found.add(describe(index, table.oid(), catalog));
                 }
             }
         }
         return found;
     }
 
-    private static VectorGraphs.Wanted describe(Index index, CatalogView catalog) {
+    private VectorGraphs.Wanted describe(Index index, int table, CatalogView catalog) {
+        int database = catalog.currentDatabase().oid();
         var operatorClass = OperatorClass.of(index.parts().getFirst().operatorClass());
         return new VectorGraphs.Wanted(
                 index.name() + " of database " + catalog.currentDatabase().name(),
@@ -94,7 +109,16 @@ public final class VectorUpkeep {
                         operatorClass.name(),
                         option(index, "m", "16"),
                         option(index, "ef_construction", "64")),
-                operatorClass.method() == IndexMethod.HNSW ? 0 : option(index, "lists", "100"));
+                operatorClass.method() == IndexMethod.HNSW ? 0 : option(index, "lists", "100"),
+                () -> layout(database, table));
+    }
+
+    private @Nullable TableLayout layout(int database, int oid) {
+        var catalog = sessions.currentCatalog(database);
+        var table = catalog.database(database) == null ? null : catalog.relation(oid);
+        return table == null
+                ? null
+                : new TableLayout(table, type -> Objects.requireNonNull(catalog.type(type)));
     }
 
     private static int option(Index index, String name, String otherwise) {

@@ -2,37 +2,36 @@ package dev.mainstay.sql.index;
 
 /// Estimates the distance between one query vector and the rows of an `hnsw` or `ivfflat` index
 /// from their tokens. Belongs to one thread.
-///
-/// The bounds need not be distances, but they order the rows as the distances do.
 public abstract class DistanceEstimator {
 
-    /// The estimate for the last entry, and its distance from each bound.
-    private double middle;
+    private double score;
+    private double lower;
 
-    private double error;
-
-    /// Sets the bounds for the entry with this key.
+    /// Estimates the distance of the entry with this key.
     public abstract void estimate(byte[] key);
 
-    final double middle() {
-        return middle;
+    /// Returns a number that orders the entries about as their distances do.
+    final double score() {
+        return score;
     }
 
+    /// Returns a number that the result of the distance operator is unlikely to be below.
     public final double lower() {
-        return middle - error;
+        return lower;
     }
 
-    public final double upper() {
-        return middle + error;
+    final void set(double score, double lower) {
+        this.score = score;
+        this.lower = lower;
     }
 
-    final void set(double estimate, double error) {
-        middle = estimate;
-        this.error = error;
-    }
-
-    /// Sets bounds with which the row is fetched, and displaces no other row.
+    /// Sets a bound with which the row is always fetched.
     final void setUnknown() {
-        set(0, Double.POSITIVE_INFINITY);
+        set(0, Double.NEGATIVE_INFINITY);
+    }
+
+    /// Sets the bound of a distance that is NaN, which sorts after all numbers.
+    final void setUndefined() {
+        set(Double.POSITIVE_INFINITY, Double.POSITIVE_INFINITY);
     }
 }

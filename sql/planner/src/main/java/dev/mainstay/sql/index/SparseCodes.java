@@ -39,6 +39,15 @@ final class SparseCodes {
         return out.putInt(END).array();
     }
 
+    /// Returns the offset behind the codes that begin at `at`.
+    static int end(byte[] codes, int at) {
+        int pair = at + PAIRS;
+        while (VectorCodes.intAt(codes, pair) != END) {
+            pair += PAIR_BYTES;
+        }
+        return pair + Integer.BYTES;
+    }
+
     /// Returns the inner product, or else the L1 distance.
     static double combine(byte[] a, int atA, byte[] b, int atB, boolean isProduct) {
         double sum = 0;

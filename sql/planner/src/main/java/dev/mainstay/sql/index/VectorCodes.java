@@ -31,6 +31,10 @@ final class VectorCodes {
 
     private VectorCodes() {}
 
+    static int bytes(int dimensions) {
+        return BLOCKS + Math.ceilDiv(dimensions, Long.SIZE) * BLOCK_BYTES;
+    }
+
     /// Rounds the elements, and leaves their rounding errors in the array.
     ///
     /// @param isL1 whether to store the L1 norm of the errors instead of the Euclidean one
@@ -42,7 +46,7 @@ final class VectorCodes {
             most = Math.max(most, element);
         }
         float step = (float) ((most - least) / CODE_MAX);
-        var codes = new byte[BLOCKS + Math.ceilDiv(elements.length, Long.SIZE) * BLOCK_BYTES];
+        var codes = new byte[bytes(elements.length)];
         double errors = 0;
         double squares = 0;
         int sum = 0;

@@ -2,87 +2,98 @@ package dev.mainstay.sql.index;
 
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.memory.DeepSize;
-import dev.mainstay.statemachine.mvcc.Key;
+import dev.mainstay.sql.type.FloatVector;
 import dev.mainstay.statemachine.tuning.Thresholds;
+import java.io.DataInput;
+import java.io.DataOutput;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.concurrent.locks.ReadWriteLock;
-import java.util.concurrent.locks.ReentrantReadWriteLock;
-import org.apache.lucene.search.KnnCollector;
-import org.apache.lucene.util.Bits;
-import org.apache.lucene.util.hnsw.HnswGraphBuilder;
-import org.apache.lucene.util.hnsw.HnswGraphSearcher;
-import org.apache.lucene.util.hnsw.RandomVectorScorer;
-import org.apache.lucene.util.hnsw.RandomVectorScorerSupplier;
-import org.apache.lucene.util.hnsw.UpdateableRandomVectorScorer;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
-/// The keys of a vector index's entries in memory, and Lucene's HNSW graph over them.
+/// The entries of a vector index in memory, and an HNSW graph over their distinct vectors.
 ///
-/// Adding an entry is cheap, and linking it into the graph is not. So entries are linked later, in
-/// the order in which they came, and a search compares the query with each entry that is not linked
-/// yet. A deleted entry stays: older snapshots need it, and searches pass through it.
+/// Adding an entry is cheap, and linking a new vector into the graph is not. So vectors are linked
+/// later, in the order in which they came, and a search compares the query with each vector that is
+/// not linked yet. A deleted entry stays, because older snapshots need it. A vector without entries
+/// stays too: searches pass through it, and it needs no linking if it is imported again.
 ///
-/// One thread at a time may call [#add] and [#delete], and one thread [#linkNext]. Any number of
-/// searches run beside them.
+/// One thread at a time may call [#add] and [#delete], and one thread [#linkNext] and [#write]. Any
+/// number of [VectorSearch]es run beside them.
+@SuppressWarnings("NonAtomicVolatileUpdate") // Each field has one writer at a time.
 public final class VectorGraph implements DeepSize.Shared {
 
-    /// Fewer entries are not linked, because comparing all of them is as fast.
+    /// Fewer vectors are not linked, because comparing all of them is as fast.
     private static final int LINKED_MIN = Thresholds.of(2_000, 300);
 
-    /// The graph yields one candidate in the time that comparing so many entries takes.
-    private static final int ENTRIES_PER_CANDIDATE = Thresholds.of(25, 3);
+    /// The heap that an entry takes beside its row's key, and a node beside its token and links.
+    private static final int ENTRY_BYTES = 120;
 
-    private static final int WIDENING = 3;
+    private static final int NODE_BYTES = 200;
+    private static final int CENTRE_SAMPLE = 128;
 
-    /// The heap that an entry takes beside its key and its neighbours.
-    private static final int ENTRY_BYTES = 320;
+    /// Reads the exact vectors, of which the entries have only rounded ones.
+    @FunctionalInterface
+    public interface RowReader {
 
-    private static final long NEVER = Long.MAX_VALUE;
+        /// Returns the vectors in all columns of a row; none if the row is gone.
+        ///
+        /// @param row the row's key without its storage number
+        List<FloatVector> vectors(byte[] row);
+    }
 
-    private final VectorTokenizer tokenizer;
+    /// The tokenizer of the stored entries.
+    final VectorTokenizer plain;
+
+    final Map<Long, VectorNode> byId = new ConcurrentHashMap<>();
+
+    /// The nodes below `linked` that no walk reaches: their vectors have no distances, or could not
+    /// be read for centring.
+    final Queue<VectorNode> leftOut = new ConcurrentLinkedQueue<>();
+
     private final int neighbours;
-    private final Map<Key, Integer> numbers = new HashMap<>();
+    private final int buildBreadth;
+    private final Map<VectorNode.Entry, VectorNode.Entry> entries = new HashMap<>();
 
-    /// The keys by their numbers, and the revisions that deleted them. Volatile, as are the three
-    /// counts: written by [#add] and [#delete].
-    private volatile byte[][] keys = new byte[16][];
+    /// The nodes by their numbers. Volatile, as are the five counts: written by [#add] and
+    /// [#delete].
+    volatile VectorNode[] nodes = new VectorNode[16];
 
-    private volatile long[] deletions = new long[16];
-    private volatile int size;
-    private volatile int deleted;
+    volatile int size;
+    private volatile int liveNodes;
+    private volatile int liveEntries;
+    private volatile int allEntries;
     private volatile long bytes;
 
-    /// Lucene's graph cannot be searched while it changes. The lock is fair, so that a search waits
-    /// for at most one link. It guards the next three fields.
-    private final ReadWriteLock lock = new ReentrantReadWriteLock(true);
+    /// The tokenizer of the linked nodes. Volatile, as are the next three: written by [#linkNext].
+    volatile VectorTokenizer linking;
 
-    private final HnswGraphBuilder builder;
-
-    /// The entries below `linked` that the graph lacks, because they have no distances.
-    private final BitSet leftOut = new BitSet();
-
-    private int linked;
+    volatile @Nullable VectorNode top;
+    private volatile int linked;
+    private volatile int unreadable;
 
     /// @param neighbours the option `m`
     /// @param buildBreadth the option `ef_construction`
     public VectorGraph(VectorTokenizer tokenizer, int neighbours, int buildBreadth) {
-        this.tokenizer = tokenizer;
+        plain = tokenizer;
+        linking = tokenizer;
         this.neighbours = neighbours;
-        try {
-            builder = HnswGraphBuilder.create(new EntryScorer(), neighbours, buildBreadth, 1);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        this.buildBreadth = buildBreadth;
     }
 
     /// Returns the heap that an entry takes at most, once it is linked.
     public static long entryBytes(byte[] key, int neighbours) {
-        return ENTRY_BYTES + key.length + 4L * neighbours * Integer.BYTES;
+        return ENTRY_BYTES + nodeBytes(key, neighbours);
+    }
+
+    private static long nodeBytes(byte[] key, int neighbours) {
+        return NODE_BYTES + key.length + 3L * neighbours * Integer.BYTES;
     }
 
     public long bytes() {
@@ -91,250 +102,160 @@ public final class VectorGraph implements DeepSize.Shared {
 
     /// Returns the number of entries that are not deleted.
     public int count() {
-        return size - deleted;
+        return liveEntries;
     }
 
-    /// Returns whether a third of the entries are deleted, so that a new graph would be better.
+    /// Returns whether a third of the entries or vectors are useless, so that a new graph would be
+    /// better.
     public boolean isWorn() {
-        return deleted >= Math.max(LINKED_MIN / 2, size / 3);
+        return allEntries - liveEntries >= Math.max(LINKED_MIN / 2, allEntries / 3)
+                || Math.max(size - liveNodes, unreadable) >= Math.max(LINKED_MIN / 2, size / 3);
     }
 
-    /// Adds an entry, or takes its deletion back.
-    @SuppressWarnings("NonAtomicVolatileUpdate") // There is one writer at a time.
-    public void add(byte[] key) {
-        var known = numbers.putIfAbsent(Key.wrap(key), size);
-        if (known != null) {
-            deleted -= deletions[known] == NEVER ? 0 : 1;
-            deletions[known] = NEVER;
+    /// Adds an entry that exists at a revision, or takes its deletion back.
+    public void add(byte[] key, long revision) {
+        long id = plain.vectorId(key);
+        var node = byId.get(id);
+        if (node == null) {
+            node = new VectorNode(size, id, Arrays.copyOf(key, plain.tokenEnd(key)));
+            append(node);
+        }
+        var entry = entry(node, key, revision);
+        var known = entries.putIfAbsent(entry, entry);
+        if (known == null) {
+            node.append(entry);
+            allEntries++;
+            bytes += ENTRY_BYTES + entry.row.length;
+        } else if (known.deleted == VectorNode.NEVER) {
             return;
+        } else {
+            known.added = Math.max(known.added, revision);
+            known.deleted = VectorNode.NEVER;
         }
-        if (size == keys.length) {
-            keys = Arrays.copyOf(keys, size + size / 2);
-            deletions = Arrays.copyOf(deletions, keys.length);
+        liveEntries++;
+        liveNodes += node.liveEntries++ == 0 ? 1 : 0;
+    }
+
+    private VectorNode.Entry entry(VectorNode node, byte[] key, long revision) {
+        return new VectorNode.Entry(
+                node, Arrays.copyOfRange(key, plain.tokenEnd(key), key.length), revision);
+    }
+
+    private void append(VectorNode node) {
+        if (size == nodes.length) {
+            nodes = Arrays.copyOf(nodes, size + size / 2);
         }
-        keys[size] = key;
-        deletions[size] = NEVER;
-        bytes += entryBytes(key, neighbours);
+        nodes[size] = node;
+        byId.put(node.id, node);
+        bytes += nodeBytes(node.key, neighbours);
         size++;
     }
 
     /// Hides an entry from the searches at this revision and at later ones.
-    @SuppressWarnings("NonAtomicVolatileUpdate") // There is one writer at a time.
-    public void delete(Key key, long revision) {
-        var known = numbers.get(key);
-        if (known != null && deletions[known] == NEVER) {
-            deletions[known] = revision;
-            deleted++;
+    public void delete(byte[] key, long revision) {
+        var node = byId.get(plain.vectorId(key));
+        var known = node == null ? null : entries.get(entry(node, key, revision));
+        if (known != null && known.deleted == VectorNode.NEVER) {
+            known.deleted = revision;
+            liveEntries--;
+            liveNodes -= --known.node.liveEntries == 0 ? 1 : 0;
         }
     }
 
-    /// Returns how many entries wait for [#linkNext]. Only the thread that links may ask.
+    public int linked() {
+        return linked;
+    }
+
+    /// Returns how many vectors wait for [#linkNext].
     public int unlinked() {
         return size < LINKED_MIN ? 0 : size - linked;
     }
 
-    /// Links the oldest of the [#unlinked] entries. The graph is useless if this fails.
-    public void linkNext() {
-        lock.writeLock().lock();
-        try {
-            if (tokenizer.hasDistances(keys[linked])) {
-                builder.addGraphNode(linked);
-            } else {
-                leftOut.set(linked);
+    /// Links the oldest of the [#unlinked] vectors. The graph is useless if this fails.
+    public void linkNext(RowReader rows) {
+        if (linked == 0 && plain.isRounded()) {
+            chooseCentre(rows);
+        }
+        var node = nodes[linked];
+        var vector = linking.hasCentre() ? readVector(node, rows) : null;
+        if (vector != null) {
+            node.key = linking.key(vector);
+        }
+        if (isLinkable(node)) {
+            new HnswLinker(nodes, linking, neighbours, buildBreadth).link(node, top);
+        }
+        countLinked(node);
+    }
+
+    private boolean isLinkable(VectorNode node) {
+        return plain.hasDistances(node.key)
+                && VectorTokenizer.isCentred(node.key) == linking.hasCentre();
+    }
+
+    private void countLinked(VectorNode node) {
+        var highest = top;
+        if (!isLinkable(node)) {
+            leftOut.add(node);
+            unreadable += plain.hasDistances(node.key) ? 1 : 0;
+        } else if (highest == null || node.links.length > highest.links.length) {
+            top = node;
+        }
+        linked++;
+    }
+
+    /// Chooses no centre unless most vectors can be read, which those of an expression cannot.
+    private void chooseCentre(RowReader rows) {
+        var sample = new ArrayList<FloatVector>();
+        for (int i = 0; i < CENTRE_SAMPLE; i++) {
+            var vector = readVector(nodes[i * (size / CENTRE_SAMPLE)], rows);
+            if (vector != null) {
+                sample.add(vector);
             }
-            linked++;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        } finally {
-            lock.writeLock().unlock();
+        }
+        if (sample.size() > CENTRE_SAMPLE * 4 / 5) {
+            linking = new VectorTokenizer(plain, plain.findCentre(sample));
         }
     }
 
-    /// Begins a search. All changes up to `revision` must have been added.
-    ///
-    /// @param breadth how many candidates to take from the graph at first
-    public Search search(DistanceEstimator estimator, long revision, long breadth) {
-        return new Search(estimator, revision, breadth);
+    /// Returns the exact vector of a node that is not linked yet, or null if no row has it.
+    private @Nullable FloatVector readVector(VectorNode node, RowReader rows) {
+        var entry = VectorNode.live(node.first, VectorNode.NEVER - 1);
+        return entry == null || !plain.hasDistances(node.key)
+                ? null
+                : rows.vectors(entry.row).stream()
+                        .filter(vector -> plain.isTokenOf(node.key, vector))
+                        .findFirst()
+                        .orElse(null);
     }
 
-    /// Yields entries that may be nearest, each once. Some may be newer than the revision. Belongs
-    /// to one thread.
-    ///
-    /// The search asks the graph for ever more candidates, until the farthest one is too far to
-    /// matter. If that takes too many, or the graph has too few, it compares all entries instead.
-    public final class Search {
-        private final DistanceEstimator estimator;
-        private final long revision;
-        private final int end = size;
-        private final BitSet returned = new BitSet();
-        private long breadth;
-        private long compared;
-
-        /// The graph's last answer, nearest first.
-        private int[] candidates = {};
-
-        private int position;
-
-        /// The entries that the last answer did not consider: those in the set, and all from the
-        /// number on.
-        private BitSet missed = new BitSet();
-
-        private int missedFrom;
-
-        /// The next entry to compare once the graph has been left; -1 before.
-        private int scanned = -1;
-
-        private Search(DistanceEstimator estimator, long revision, long breadth) {
-            this.estimator = estimator;
-            this.revision = revision;
-            this.breadth = breadth;
+    /// Writes the linked vectors. The entries are left out, so the result suits any state of the
+    /// store.
+    public void write(DataOutput out) throws IOException {
+        out.writeInt(linking.centre().length);
+        for (double element : linking.centre()) {
+            out.writeDouble(element);
         }
-
-        /// Returns how many distances the search has estimated.
-        public long compared() {
-            return compared;
-        }
-
-        /// Returns the key of an entry whose lower bound is at most `cutoff`, or null at the end.
-        /// The estimator then has the entry's bounds.
-        public byte @Nullable [] next(double cutoff) {
-            while (scanned < 0) {
-                while (position < candidates.length) {
-                    int entry = candidates[position++];
-                    if (take(entry, cutoff)) {
-                        return keys[entry];
-                    }
-                }
-                if (position > 0 && isBeyond(candidates[position - 1], cutoff)) {
-                    scanned = 0;
-                } else if (!askGraph()) {
-                    missedFrom = 0;
-                    scanned = 0;
-                }
-            }
-            for (int entry = nextMissed(); entry < end; entry = nextMissed()) {
-                Interrupts.check();
-                if (isVisible(entry) && take(entry, cutoff)) {
-                    return keys[entry];
-                }
-            }
-            return null;
-        }
-
-        private int nextMissed() {
-            if (scanned < missedFrom) {
-                int next = missed.nextSetBit(scanned);
-                scanned = next < 0 ? missedFrom : next;
-            }
-            return scanned++;
-        }
-
-        private boolean isVisible(int entry) {
-            return entry < end && deletions[entry] > revision;
-        }
-
-        private boolean take(int entry, double cutoff) {
-            if (returned.get(entry) || isBeyond(entry, cutoff)) {
-                return false;
-            }
-            returned.set(entry);
-            return true;
-        }
-
-        private boolean isBeyond(int entry, double cutoff) {
-            estimate(entry);
-            return estimator.lower() > cutoff;
-        }
-
-        private void estimate(int entry) {
-            compared++;
-            estimator.estimate(keys[entry]);
-        }
-
-        /// Takes more candidates than the last time. Returns false if the graph is of no use.
-        private boolean askGraph() {
-            KnnCollector found;
-            lock.readLock().lock();
-            try {
-                if (breadth * ENTRIES_PER_CANDIDATE > linked - leftOut.cardinality()) {
-                    return false;
-                }
-                var scorer = new QueryScorer();
-                found =
-                        HnswGraphSearcher.search(
-                                scorer,
-                                (int) breadth,
-                                builder.getGraph(),
-                                scorer,
-                                Integer.MAX_VALUE);
-                missed = (BitSet) leftOut.clone();
-                missedFrom = linked;
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            } finally {
-                lock.readLock().unlock();
-            }
-            candidates =
-                    Arrays.stream(found.topDocs().scoreDocs).mapToInt(hit -> hit.doc).toArray();
-            position = 0;
-            boolean isFull = candidates.length == breadth;
-            breadth *= WIDENING;
-            return isFull;
-        }
-
-        /// Tells Lucene how near an entry is to the query, and whether it may be a candidate.
-        private final class QueryScorer implements RandomVectorScorer, Bits {
-            @Override
-            public float score(int entry) {
-                estimate(entry);
-                return (float) -estimator.middle();
-            }
-
-            @Override
-            public int maxOrd() {
-                return linked;
-            }
-
-            @Override
-            public boolean get(int entry) {
-                return isVisible(entry);
-            }
-
-            @Override
-            public int length() {
-                return linked;
-            }
+        out.writeInt(linked);
+        for (int i = 0; i < linked; i++) {
+            Interrupts.check();
+            nodes[i].write(out);
         }
     }
 
-    /// Tells Lucene's builder how near two entries are.
-    private final class EntryScorer
-            implements RandomVectorScorerSupplier, UpdateableRandomVectorScorer {
-        private byte[] key = {};
-
-        @Override
-        public UpdateableRandomVectorScorer scorer() {
-            return new EntryScorer();
+    /// Fills an empty graph with what [#write] has written. Returns false, and leaves the graph
+    /// useless, if that takes more than `bytesMax` of the heap.
+    public boolean read(DataInput in, long bytesMax) throws IOException {
+        var centre = new double[in.readInt()];
+        for (int i = 0; i < centre.length; i++) {
+            centre[i] = in.readDouble();
         }
-
-        @Override
-        public RandomVectorScorerSupplier copy() {
-            return this;
+        linking = new VectorTokenizer(plain, centre);
+        for (int count = in.readInt(); size < count && bytes <= bytesMax; ) {
+            Interrupts.check();
+            var node = VectorNode.read(size, in);
+            append(node);
+            countLinked(node);
         }
-
-        @Override
-        public void setScoringOrdinal(int entry) {
-            key = keys[entry];
-        }
-
-        @Override
-        public float score(int entry) {
-            return (float) -tokenizer.distance(key, keys[entry]);
-        }
-
-        @Override
-        public int maxOrd() {
-            return size;
-        }
+        return bytes <= bytesMax;
     }
 }

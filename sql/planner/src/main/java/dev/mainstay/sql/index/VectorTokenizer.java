@@ -6,8 +6,10 @@ import dev.mainstay.sql.type.SparseVector;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.ToDoubleFunction;
+import org.apache.lucene.util.StringHelper;
 
 /// The operator classes of `hnsw` and `ivfflat`. A vector has one token, which is the vector in
 /// four bits for each dimension. Part of the disk format.
@@ -15,6 +17,10 @@ import java.util.function.ToDoubleFunction;
 /// A token has the byte 1, a hash of the rest in two bytes, and the number of dimensions in four.
 /// The hash shuffles the entries, so that a scan does not meet ever nearer rows. Then come the
 /// [VectorCodes], the [SparseCodes], or the bits of a bit string in whole words.
+///
+/// Rounding hides the differences between vectors that lie around a common offset. So a
+/// [VectorGraph] may use a tokenizer that first subtracts a *centre*. The tokens of such a
+/// tokenizer begin with the byte 2, and are never stored in an index.
 public final class VectorTokenizer implements Tokenizer {
 
     /// In the key of an entry, the token follows the five bytes of the index's prefix and the
@@ -24,6 +30,15 @@ public final class VectorTokenizer implements Tokenizer {
     private static final int HEADER_BYTES = 7;
     private static final int DIMENSIONS = TOKEN + 3;
     private static final int CODES = TOKEN + HEADER_BYTES;
+
+    private static final byte PLAIN = 1;
+    private static final byte CENTRED = 2;
+
+    /// The relative error of a distance that was summed in single precision.
+    private static final double FLOAT_ERROR = 3e-7;
+
+    /// With fewer dimensions, the rotation may leave two vectors of integers with the same token.
+    private static final int MIXED_DIMENSIONS_MIN = 16;
 
     private enum Metric {
         L2,
@@ -37,8 +52,15 @@ public final class VectorTokenizer implements Tokenizer {
     private final Metric metric;
     private final boolean isSparse;
 
+    /// Empty if nothing is subtracted.
+    private final double[] centre;
+
+    private final double centreSquares;
+
     /// @param operatorClass a name such as `vector_cosine_ops`
     public VectorTokenizer(String operatorClass) {
+        centre = new double[0];
+        centreSquares = 0;
         isSparse = operatorClass.startsWith("sparsevec");
         metric =
                 switch (operatorClass.substring(operatorClass.indexOf('_'))) {
@@ -52,26 +74,114 @@ public final class VectorTokenizer implements Tokenizer {
                 };
     }
 
+    /// @param centre a result of [#findCentre]
+    VectorTokenizer(VectorTokenizer plain, double[] centre) {
+        metric = plain.metric;
+        isSparse = plain.isSparse;
+        this.centre = centre;
+        centreSquares = squares(centre);
+    }
+
+    double[] centre() {
+        return centre;
+    }
+
+    boolean hasCentre() {
+        return centre.length > 0;
+    }
+
+    /// Returns the mean of a sample if the vectors lie much nearer to the mean than to the origin,
+    /// or else an empty array.
+    double[] findCentre(List<FloatVector> sample) {
+        var mean = new double[sample.getFirst().dimensions()];
+        double meanSquares = 0;
+        for (var vector : sample) {
+            var elements = elements(vector);
+            prepare(elements);
+            meanSquares += squares(elements) / sample.size();
+            Arrays.setAll(mean, i -> mean[i] + elements[i] / sample.size());
+        }
+        double variance = meanSquares - squares(mean);
+        return squares(mean) > 2 * variance ? mean : new double[0];
+    }
+
     @Override
     public void tokens(Object value, Consumer<byte[]> to) {
-        if (value instanceof BitString bits) {
-            to.accept(token(bits.length(), words(bits)));
-            return;
-        }
         if (value instanceof SparseVector sparse) {
             SparseCodes.checkIndexable(sparse);
-            to.accept(token(sparse.dimensions(), SparseCodes.encode(sparse)));
-            return;
+        }
+        to.accept(token(value));
+    }
+
+    /// Returns the key of an entry up to the end of the token, with zeros for the index's prefix.
+    byte[] key(Object value) {
+        return TokenBytes.concat(new byte[TOKEN], token(value));
+    }
+
+    /// Returns where the token ends in the key of an entry, and the row's key begins.
+    int tokenEnd(byte[] key) {
+        int words = Math.ceilDiv(dimensions(key), Long.SIZE);
+        return isSparse
+                ? SparseCodes.end(key, CODES)
+                : CODES + (isRounded() ? VectorCodes.bytes(dimensions(key)) : words * Long.BYTES);
+    }
+
+    /// Returns a hash that two entries share only if their vectors are equal. The hash includes the
+    /// row's key where the token alone does not prove that.
+    long vectorId(byte[] key) {
+        boolean isAmbiguous =
+                isRounded()
+                        && (metric == Metric.L1
+                                || dimensions(key) < MIXED_DIMENSIONS_MIN
+                                || !isModerate(VectorCodes.norm(key, CODES)));
+        int end = isAmbiguous ? key.length : tokenEnd(key);
+        return StringHelper.murmurhash3_x64_128(key, TOKEN, end - TOKEN, 0)[0];
+    }
+
+    boolean isTokenOf(byte[] key, Object value) {
+        var token = token(value);
+        return Arrays.equals(key, TOKEN, tokenEnd(key), token, 0, token.length);
+    }
+
+    static boolean isCentred(byte[] key) {
+        return key[TOKEN] == CENTRED;
+    }
+
+    boolean isRounded() {
+        return !isSparse && metric != Metric.HAMMING && metric != Metric.JACCARD;
+    }
+
+    private byte[] token(Object value) {
+        if (value instanceof BitString bits) {
+            return token(bits.length(), words(bits));
+        }
+        if (value instanceof SparseVector sparse) {
+            return token(sparse.dimensions(), SparseCodes.encode(sparse));
         }
         var elements = elements(value);
         double norm = prepare(elements);
-        to.accept(token(elements.length, VectorCodes.encode(elements, norm, metric == Metric.L1)));
+        subtractCentre(elements);
+        return token(elements.length, VectorCodes.encode(elements, norm, metric == Metric.L1));
     }
 
-    private static byte[] token(int dimensions, byte[] codes) {
+    private void subtractCentre(double[] elements) {
+        if (elements.length == centre.length) {
+            Arrays.setAll(elements, i -> elements[i] - centre[i]);
+        }
+    }
+
+    private static double squares(double[] elements) {
+        double squares = 0;
+        for (double element : elements) {
+            squares += element * element;
+        }
+        return squares;
+    }
+
+    private byte[] token(int dimensions, byte[] codes) {
         return ByteBuffer.allocate(HEADER_BYTES + codes.length)
                 .order(ByteOrder.LITTLE_ENDIAN)
-                .put((byte) 1)
+                .put(hasCentre() ? CENTRED : PLAIN)
                 .putShort((short) Arrays.hashCode(codes))
                 .putInt(dimensions)
                 .put(codes)
@@ -92,11 +202,7 @@ public final class VectorTokenizer implements Tokenizer {
     /// Makes the elements ready for rounding, and returns the norm that they had. Unit vectors are
     /// ordered by the Euclidean distance as by the cosine. A rotation would change the L1 distance.
     private double prepare(double[] elements) {
-        double squares = 0;
-        for (double element : elements) {
-            squares += element * element;
-        }
-        double norm = Math.sqrt(squares);
+        double norm = Math.sqrt(squares(elements));
         if (!isModerate((float) norm)) {
             // The codes of such a vector are not used, and a NaN in them could differ by processor.
             Arrays.fill(elements, 0);
@@ -145,11 +251,11 @@ public final class VectorTokenizer implements Tokenizer {
             return sparseDistance(a, b, CODES);
         }
         return switch (metric) {
-            case L2, COSINE ->
-                    VectorCodes.squares(a, CODES)
-                            + VectorCodes.squares(b, CODES)
-                            - 2 * VectorCodes.product(a, CODES, b, CODES, dimensions);
-            case INNER_PRODUCT -> -VectorCodes.product(a, CODES, b, CODES, dimensions);
+            case L2, COSINE -> squaredDistance(a, b);
+            case INNER_PRODUCT ->
+                    hasCentre()
+                            ? squaredDistance(a, b) - excessSquares(a) - excessSquares(b)
+                            : -VectorCodes.product(a, CODES, b, CODES, dimensions);
             case L1 -> {
                 double sum = 0;
                 for (int i = 0; i < dimensions; i++) {
@@ -162,6 +268,29 @@ public final class VectorTokenizer implements Tokenizer {
             }
             case HAMMING, JACCARD -> bitDistance(a, b, CODES);
         };
+    }
+
+    /// Returns whether two entries differ by no more than their rounding errors.
+    boolean areAlike(byte[] a, byte[] b) {
+        if (!isRounded() || dimensions(a) != dimensions(b)) {
+            return false;
+        }
+        double error = VectorCodes.error(a, CODES);
+        return metric == Metric.L1
+                ? distance(a, b) <= error
+                : squaredDistance(a, b)
+                        <= error * error + FLOAT_ERROR * VectorCodes.squares(a, CODES);
+    }
+
+    private static double squaredDistance(byte[] a, byte[] b) {
+        return VectorCodes.squares(a, CODES)
+                + VectorCodes.squares(b, CODES)
+                - 2 * VectorCodes.product(a, CODES, b, CODES, dimensions(a));
+    }
+
+    /// Returns by how much the squared norm of an entry's vector exceeds that of the centre.
+    private double excessSquares(byte[] key) {
+        return VectorCodes.norm(key, CODES) * VectorCodes.norm(key, CODES) - centreSquares;
     }
 
     /// Returns a number that grows with the distance between an entry and the [SparseCodes] at an
@@ -197,7 +326,7 @@ public final class VectorTokenizer implements Tokenizer {
 
     /// Returns the estimator for a query vector.
     ///
-    /// @param deviations the distance of each bound from the estimate, in standard deviations
+    /// @param deviations the distance of the bound from the estimate, in standard deviations
     public DistanceEstimator estimator(Object query, double deviations) {
         if (query instanceof BitString bits) {
             return new OfBits(bits);
@@ -223,7 +352,8 @@ public final class VectorTokenizer implements Tokenizer {
         @Override
         public void estimate(byte[] key) {
             if (dimensions(key) == length) {
-                set(bitDistance(key, words, 0), 0);
+                double distance = bitDistance(key, words, 0);
+                set(distance, distance);
             } else {
                 setUnknown();
             }
@@ -248,27 +378,29 @@ public final class VectorTokenizer implements Tokenizer {
             if (dimensions(key) != dimensions || !isModerate(norm) || !hasDistances(queryNorm)) {
                 setUnknown();
             } else if (!hasDistances(norm)) {
-                set(Double.POSITIVE_INFINITY, 0);
+                setUndefined();
             } else {
                 double distance = sparseDistance(key, codes, 0);
-                double scale =
+                double squares = norm * norm + queryNorm * queryNorm;
+                double lower =
                         switch (metric) {
-                            case L2 -> norm * norm + queryNorm * queryNorm;
-                            case INNER_PRODUCT -> norm * queryNorm;
-                            case COSINE -> 1;
-                            case L1, HAMMING, JACCARD -> distance;
+                            case L2 -> Math.sqrt(Math.max(0, distance - 1e-5 * squares));
+                            case INNER_PRODUCT -> distance - 1e-5 * norm * queryNorm;
+                            case COSINE -> Math.max(0, 1 + distance - 1e-5);
+                            case L1, HAMMING, JACCARD -> distance * (1 - 1e-5);
                         };
-                set(distance, 1e-5 * scale);
+                set(distance, lower);
             }
         }
     }
 
     /// The L1 distance, whose bounds follow from the triangle inequality.
-    private static final class OfL1 extends DistanceEstimator {
+    private final class OfL1 extends DistanceEstimator {
 
         private final double[] query;
 
         OfL1(double[] query) {
+            subtractCentre(query);
             this.query = query;
         }
 
@@ -283,7 +415,7 @@ public final class VectorTokenizer implements Tokenizer {
             for (int i = 0; i < query.length; i++) {
                 sum += Math.abs(VectorCodes.element(key, CODES, i) - query[i]);
             }
-            set(sum, VectorCodes.error(key, CODES) + 1e-4 * (sum + norm));
+            set(sum, Math.max(0, sum * (1 - 1e-4) - VectorCodes.error(key, CODES)));
         }
     }
 
@@ -294,21 +426,40 @@ public final class VectorTokenizer implements Tokenizer {
         private final int dimensions;
         private final boolean isKnown;
         private final double querySquares;
+
+        /// The greatest likely cosine between the rounding errors and another vector.
         private final double margin;
+
+        /// A cosine that is almost never exceeded, so that a row is found by its own vector.
+        private final double safeMargin;
+
+        /// The factor that brings the query of an inner product to the length of the centre.
+        private final double scale;
 
         /// The rounded query, and its rounded rounding errors. Their sum has about eight bits.
         private final byte[] coarse;
 
         private final byte[] fine;
+        private final double roundedSquares;
 
         OfProducts(double[] query, double deviations) {
             dimensions = query.length;
             double norm = prepare(query);
-            isKnown = hasDistances((float) norm);
-            querySquares = metric == Metric.COSINE ? 1 : norm * norm;
-            margin = deviations / Math.sqrt(dimensions);
+            boolean isScaled = metric == Metric.INNER_PRODUCT && hasCentre();
+            isKnown = hasDistances((float) norm) && (norm > 0 || !isScaled);
+            scale = isScaled && isKnown ? Math.sqrt(centreSquares) / norm : 1;
+            Arrays.setAll(query, i -> query[i] * scale);
+            subtractCentre(query);
+            querySquares = squares(query);
+            // With few dimensions the distances differ much, so a wider bound costs few rows.
+            margin = Math.min(1, deviations / Math.sqrt(dimensions) + 3.0 / dimensions);
+            safeMargin = Math.min(1, 5 / Math.sqrt(dimensions));
             coarse = VectorCodes.encode(query, norm, false);
             fine = VectorCodes.encode(query, norm, false);
+            roundedSquares =
+                    VectorCodes.squares(coarse, 0)
+                            + VectorCodes.squares(fine, 0)
+                            + 2 * VectorCodes.product(coarse, 0, fine, 0, dimensions);
         }
 
         @Override
@@ -319,26 +470,50 @@ public final class VectorTokenizer implements Tokenizer {
                 return;
             }
             if (norm == 0 && metric == Metric.COSINE) {
-                // The distance is NaN, which sorts after all numbers.
-                set(Double.POSITIVE_INFINITY, 0);
+                setUndefined();
                 return;
             }
             double product =
                     VectorCodes.product(key, CODES, coarse, 0, dimensions)
                             + VectorCodes.product(key, CODES, fine, 0, dimensions);
             double squares = VectorCodes.squares(key, CODES);
-            double rowError = VectorCodes.error(key, CODES) * VectorCodes.error(key, CODES);
-            double queryError = VectorCodes.error(fine, 0) * VectorCodes.error(fine, 0) * squares;
-            if (metric == Metric.INNER_PRODUCT) {
-                double error = margin * Math.sqrt(rowError * querySquares + queryError);
-                set(-product, error + 1e-6 * Math.sqrt(squares * querySquares));
+            double rowError = VectorCodes.error(key, CODES);
+            double queryError = VectorCodes.error(fine, 0);
+            if (metric == Metric.INNER_PRODUCT && !hasCentre()) {
+                double error = (margin * rowError + FLOAT_ERROR * norm) * Math.sqrt(querySquares);
+                set(-product, -product - error - margin * queryError * norm);
                 return;
             }
-            // Only the difference of the two vectors meets the row's rounding errors, so the bounds
-            // are narrowest for the nearest rows.
-            double rounded = squares + querySquares - 2 * product;
-            double error = 2 * margin * Math.sqrt(rowError * Math.abs(rounded) + queryError);
-            set(rounded - rowError, error + 1e-6 * (squares + querySquares));
+            // The query's errors meet either the difference of the two vectors or the row's vector,
+            // and the shorter one gives the narrower bound.
+            boolean isNear = querySquares < 4 * squares;
+            double errors = rowError * rowError + (isNear ? queryError * queryError : 0);
+            double estimate =
+                    squares + (isNear ? roundedSquares : querySquares) - 2 * product - errors;
+            double slack =
+                    2 * safeMargin * queryError * (isNear ? rowError : Math.sqrt(squares))
+                            + FLOAT_ERROR * (squares + querySquares);
+            // For the distance d, the estimate is at most d² + 2 · spread · d + slack.
+            double spread = margin * Math.sqrt(errors);
+            setEuclidean(
+                    key,
+                    estimate,
+                    Math.sqrt(spread * spread + Math.max(0, estimate - slack)) - spread);
+        }
+
+        /// @param estimate of the squared Euclidean distance
+        /// @param least the lower bound of the Euclidean distance
+        private void setEuclidean(byte[] key, double estimate, double least) {
+            switch (metric) {
+                case L2 -> set(estimate, least);
+                case COSINE -> set(estimate, Math.max(0, least * least / 2 - FLOAT_ERROR));
+                case INNER_PRODUCT -> {
+                    double excess = excessSquares(key);
+                    double squares = (excess + 2 * centreSquares) * (1 + FLOAT_ERROR);
+                    set(estimate - excess, (least * least - squares) / 2 / scale);
+                }
+                case L1, HAMMING, JACCARD -> throw new AssertionError(metric);
+            }
         }
     }
 }

@@ -7,7 +7,8 @@
 ///   [JsonbTokenizer], [RangeTokenizer], [InetTokenizer], [LexemeTokenizer], [TrigramTokenizer],
 ///   [HstoreTokenizer], [LtreeTokenizer], [CubeTokenizer].
 /// - Nearest neighbours (`hnsw`, `ivfflat`): [VectorTokenizer], [VectorRotation], [VectorCodes],
-///   [SparseCodes], [DistanceEstimator], [VectorGraph].
+///   [SparseCodes], [DistanceEstimator], [NearestCandidates].
+/// - Their graphs: [VectorGraph], [VectorNode], [HnswLinker], [HnswWalk], [VectorSearch].
 /// - Exclusion constraints: [ExclusionLocks].
 ///
 /// `DESIGN.md` in this folder has the invariants, and the reasons for them.

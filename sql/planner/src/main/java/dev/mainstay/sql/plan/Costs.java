@@ -76,6 +76,8 @@ final class Costs {
                     when once.arguments().isEmpty() && (once.test() == null || once.isHashed()) ->
                     sum[0] += once.isHashed() ? 2 * OPERATOR : 0;
             case Expr _ when isExpensive(expression) -> sum[0] += 100 * OPERATOR;
+            case Expr.OperatorCall call when dimensions(call) > 0 ->
+                    sum[0] += OPERATOR * (1 + dimensions(call) / 16.0);
             case Expr.FunctionCall _,
                     Expr.OperatorCall _,
                     Expr.CoerceViaText _,
@@ -86,6 +88,14 @@ final class Costs {
             default -> {}
         }
         ExprTree.each(expression, child -> add(child, sum));
+    }
+
+    /// Returns the declared dimensions of an operator's vectors, or 0.
+    private static int dimensions(Expr.OperatorCall call) {
+        var first = call.arguments().getFirst();
+        return first.type() == Oids.VECTOR || first.type() == Oids.HALFVEC
+                ? Math.max(0, Math.max(first.typmod(), call.arguments().getLast().typmod()))
+                : 0;
     }
 
     static double of(List<Expr> expressions) {

@@ -1,74 +1,151 @@
 package dev.mainstay.sql.plan;
 
 import dev.mainstay.sql.function.BuiltInOperators;
+import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.index.OperatorClass;
 import dev.mainstay.sql.kind.IndexMethod;
 import dev.mainstay.sql.plan.tree.IndexCondition;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.ExprTree;
+import dev.mainstay.sql.query.Query;
+import dev.mainstay.sql.type.Oids;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Creates the path through an `hnsw` or `ivfflat` index for `ORDER BY distance LIMIT count`.
+/// Creates the path through an `hnsw` or `ivfflat` index, which is ordered by a distance.
 ///
-/// The path leaves out rows that cannot be among the first `count`. So no step between the scan and
-/// the sort may drop, merge or count rows: [QueryPlanner] and [TablePaths] make sure of that.
+/// The scan may miss rows, so it serves only a query that asks for the first rows in that order.
+/// Reading the whole scan costs more than sorting the table, so a step that needs all rows after
+/// all gets an exact plan.
 final class NearestPaths {
 
     private static final int FLOAT8_LESS = 672;
-    private static final double ASSUMED_COUNT = 10;
+    private static final Expr ASSUMED_COUNT = new Expr.Const(Oids.INT8, -1, 10L, 0);
 
-    /// A token is so many times smaller than its vector.
-    private static final double COMPRESSION = 8;
+    /// About so many entries are compared before the first row.
+    private static final double FIRST_ENTRIES = 2_000;
 
-    /// About so many entries are compared by a search of the graph, and for each fetched row.
-    private static final double ENTRIES_MIN = 2_000;
+    /// The cost of finding, fetching and ordering one more row.
+    private static final double ROW = 3 * IndexPaths.FETCH;
 
-    private static final double ENTRIES_PER_FETCH = 25;
-
-    /// The first sort key of a query, of which only `count` rows are needed.
-    record Wanted(Expr.OperatorCall distance, Expr count) {
-
-        /// Returns null unless the rows with the least result of an operator come first.
-        static @Nullable Wanted of(List<Expr.SortKey> keys, @Nullable Expr count) {
-            if (keys.isEmpty() || count == null) {
-                return null;
-            }
-            var key = keys.getFirst();
-            return key.operator() == FLOAT8_LESS
-                            && !key.areNullsFirst()
-                            && key.expression() instanceof Expr.OperatorCall call
-                            && call.arguments().size() == 2
-                    ? new Wanted(call, count)
-                    : null;
-        }
-    }
+    /// The window functions that need only the rows near the current one.
+    private static final Set<String> STREAMING_FUNCTIONS =
+            Set.of("row_number", "rank", "dense_rank", "lag", "lead", "first_value");
 
     private NearestPaths() {}
 
-    /// Adds the path if the index can estimate the wanted distance.
-    static void add(IndexExpressions source, Wanted wanted) {
-        var index = source.index();
-        if (!IndexMethod.of(index.method()).isForVectors()) {
-            return;
+    /// Returns about how many of a level's first rows are read, or null if all may be.
+    ///
+    /// @param limit the sum of the level's own LIMIT and OFFSET, or null
+    /// @param results the level's result columns
+    static @Nullable Expr leadingRows(QueryLevel level, @Nullable Expr limit, List<Expr> results) {
+        var calls = new ArrayList<Expr.WindowCall>();
+        if (level.scope.query.hasWindows) {
+            results.forEach(result -> collectWindowCalls(result, calls));
         }
-        int operator = wanted.distance().operator();
-        var left = wanted.distance().arguments().getFirst();
-        var right = wanted.distance().arguments().getLast();
-        var query = source.isKey(left, 0) ? right : source.isKey(right, 0) ? left : null;
+        if (GroupingPlanner.isNeeded(level.scope.query)
+                || !calls.stream().allMatch(NearestPaths::isStreaming)) {
+            return null;
+        }
+        if (limit != null) {
+            return VolatilityCheck.isVolatile(limit) ? ASSUMED_COUNT : limit;
+        }
+        var stop = calls.isEmpty() ? null : RunCondition.find(level, calls, results);
+        var outer = stop == null ? level.leadingRows : stop.rows();
+        // Another expression belongs to the enclosing level.
+        return outer == null || outer instanceof Expr.Const ? outer : ASSUMED_COUNT;
+    }
+
+    private static void collectWindowCalls(Expr expression, List<Expr.WindowCall> calls) {
+        if (expression instanceof Expr.WindowCall call) {
+            calls.add(call);
+        }
+        ExprTree.each(expression, child -> collectWindowCalls(child, calls));
+    }
+
+    private static boolean isStreaming(Expr.WindowCall call) {
+        return !call.isAggregate()
+                && STREAMING_FUNCTIONS.contains(BuiltInProcedures.get(call.function()).name());
+    }
+
+    /// Adds a path for each wanted order that begins with a distance that the index can estimate.
+    static void add(
+            IndexExpressions source,
+            JoinGraph graph,
+            UsefulOrders useful,
+            Selectivity selectivity) {
         var table = source.table();
-        if (query == null
-                || !source.isKnownBeforeScan(query)
-                || !OperatorClass.of(index.parts().getFirst().operatorClass()).ordersBy(operator)
-                || !table.level.planning.costs.isEnabled("enable_indexscan")) {
+        var count = table.level.leadingRows;
+        if (count == null
+                || source.index().isBtree()
+                || !IndexMethod.of(source.index().method()).isForVectors()
+                || !table.level.planning.costs.isEnabled("enable_indexscan")
+                || graph.outerJoins.stream().anyMatch(join -> needsAllRows(join, table.bit))) {
             return;
         }
+        for (var key : useful.firstKeys()) {
+            var query = query(source, key.expression());
+            if (query != null && key.operator() == FLOAT8_LESS && !key.areNullsFirst()) {
+                table.paths.add(path(source, key, query, count, selectivity));
+            }
+        }
+    }
+
+    /// Returns whether a missed row of the table would change other rows of the join.
+    private static boolean needsAllRows(OuterJoin join, long table) {
+        return TableSets.overlap(
+                join.right | (join.kind == Query.JoinKind.FULL ? join.left : 0), table);
+    }
+
+    /// Returns the query vector if the expression is a distance that the index can estimate.
+    static @Nullable Expr query(IndexExpressions source, Expr expression) {
+        if (!(expression instanceof Expr.OperatorCall call)
+                || !OperatorClass.of(source.index().parts().getFirst().operatorClass())
+                        .ordersBy(call.operator())) {
+            return null;
+        }
+        var left = call.arguments().getFirst();
+        var right = call.arguments().getLast();
+        var query = source.isKey(left, 0) ? right : source.isKey(right, 0) ? left : null;
+        return query != null && SortOrders.isConstant(query) ? query : null;
+    }
+
+    private static Path path(
+            IndexExpressions source,
+            Expr.SortKey key,
+            Expr query,
+            Expr count,
+            Selectivity selectivity) {
+        var table = source.table();
+        var bounds = new ArrayList<IndexCondition.DistanceBound>();
+        var others = new ArrayList<Expr>();
+        for (var filter : BaseTable.expressions(table.filters)) {
+            var bound = DistanceBounds.of(source, table.level.expanded(filter));
+            if (bound == null) {
+                others.add(filter);
+            } else {
+                bounds.add(bound);
+            }
+        }
+        var call = (Expr.OperatorCall) key.expression();
+        var columns = new SlotResolver(new RowLayout(table.columns), null, null);
+        var value = new Expr.Slot(1, 0, query.type(), query.typmod());
+        var distance =
+                ExprTree.map(
+                        call, operand -> operand.equals(query) ? value : columns.apply(operand));
         var condition =
                 new IndexCondition.Nearest(
-                        BuiltInOperators.get(operator).name(), query, wanted.count());
+                        BuiltInOperators.get(call.operator()).name(),
+                        query,
+                        count,
+                        distance,
+                        bounds);
         var use =
                 new IndexUse(
-                        index,
+                        source.index(),
                         Simplifier.conjuncts(source.predicate()),
                         List.of(condition),
                         List.of(),
@@ -77,25 +154,15 @@ final class NearestPaths {
                         false,
                         false,
                         IndexUse.Entries.UNUSED);
-        table.paths.add(new Path.Scan(table, use, List.of(), 0, cost(table, wanted), List.of()));
-    }
-
-    private static Plan.Cost cost(BaseTable table, Wanted wanted) {
-        double count =
-                wanted.count() instanceof Expr.Const known
-                        ? known.value() instanceof Long limit ? Math.max(1, limit) : table.rows
-                        : ASSUMED_COUNT;
-        // Among rows in random order, so many are among the nearest when the scan meets them.
-        double rows = Math.min(table.rows, count * (1 + Math.log1p(table.rows / count)));
-        double fetched = table.unfilteredRows * rows / table.rows;
-        int width = Costs.width(table.columns);
         double entries =
-                Math.min(table.unfilteredRows, Math.max(ENTRIES_MIN, fetched * ENTRIES_PER_FETCH));
-        double total =
-                entries * (Costs.INDEX_TUPLE + width / COMPRESSION / Costs.PAGE_BYTES)
-                        + fetched
-                                * (IndexPaths.FETCH
-                                        + Costs.of(BaseTable.expressions(table.filters)));
-        return new Plan.Cost(IndexPaths.SEEK, IndexPaths.SEEK + total, rows, width);
+                Math.max(table.rows, table.unfilteredRows * selectivity.of(use.predicate()));
+        double startup = IndexPaths.SEEK + Math.min(entries, FIRST_ENTRIES) * Costs.INDEX_TUPLE;
+        // A bound rejects no row before the scan ends, so it makes the first rows no dearer.
+        double rows = Math.max(table.rows, table.unfilteredRows * selectivity.of(others));
+        double run =
+                entries * (ROW + Costs.of(BaseTable.expressions(table.filters)))
+                        + rows * Costs.of(call);
+        var cost = new Plan.Cost(startup, startup + run, rows, Costs.width(table.columns));
+        return new Path.Scan(table, use, List.of(), 0, cost, List.of(table.level.orders.of(key)));
     }
 }

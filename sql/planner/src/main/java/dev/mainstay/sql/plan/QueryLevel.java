@@ -53,8 +53,9 @@ final class QueryLevel {
     /// column.
     List<List<Expr.SortKey>> wantedOrders = List.of();
 
-    /// Set if the rows of FROM go straight into a sort that keeps the nearest ones.
-    NearestPaths.@Nullable Wanted nearest;
+    /// About how many of the first rows are read, or null if all may be: see [NearestPaths]. A
+    /// subquery in FROM begins with the value of the enclosing level.
+    @Nullable Expr leadingRows;
 
     final SortOrders orders = new SortOrders();
 

@@ -41,13 +41,13 @@ final class QueryPlanner {
         if (query.setOperation != null) {
             targets = targets(new ExpressionPreprocessor(level, level.scope));
             var wanted = level.orders.bySlots(wantedOrders(targets), targets);
+            prepareLimit(targets);
             steps = new SetOperationPlanner(level).plan(query.setOperation, targets, wanted);
-            prepareLimit();
             steps = sorts.sorted(steps, keys(query.orderBy), top());
         } else {
             var source = new FromPlanner(level);
             targets = targets(source.preparer.forOutput());
-            prepareLimit();
+            prepareLimit(targets);
             steps = above(source, targets);
         }
         return Candidates.map(steps, step -> result(step, targets));
@@ -64,10 +64,12 @@ final class QueryPlanner {
         return limited(step.project(results(targets), costs), List.of());
     }
 
-    private void prepareLimit() {
+    private void prepareLimit(List<Expr> targets) {
         var preprocessor = new ExpressionPreprocessor(level, level.scope);
         limit = preprocessor.optional(query.limit);
         offset = preprocessor.optional(query.offset);
+        var sum = limit == null ? null : SortPlanner.sum(limit, offset);
+        level.leadingRows = NearestPaths.leadingRows(level, sum, results(targets));
     }
 
     /// Plans the query for EXISTS, which needs no columns.
@@ -166,12 +168,6 @@ final class QueryPlanner {
         needed.addAll(Simplifier.conjuncts(having));
         var locks = new RowLockPlanner(level);
         source.lock(locks.entries());
-        if (!GroupingPlanner.isNeeded(query)
-                && !query.hasWindows
-                && query.distinct.isEmpty()
-                && locks.entries().isEmpty()) {
-            level.nearest = NearestPaths.Wanted.of(keys(query.orderBy), top());
-        }
         var steps =
                 GroupingPlanner.isNeeded(query)
                         ? groups(source, targets, needed, having)

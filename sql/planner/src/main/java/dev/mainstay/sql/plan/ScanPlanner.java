@@ -222,6 +222,7 @@ final class ScanPlanner {
 
     private List<PlanDraft> subquery(
             QueryLevel inner, RowLayout layout, UsefulOrders useful, List<Plan.Assign> parameters) {
+        inner.leadingRows = level.leadingRows;
         inner.wantedOrders = useful.ofSubquery(layout.columns());
         var steps = new QueryPlanner(inner).plan();
         level.isVolatile |= inner.isVolatile;

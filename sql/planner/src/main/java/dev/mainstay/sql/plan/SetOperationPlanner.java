@@ -113,6 +113,7 @@ final class SetOperationPlanner {
         var offered = new ArrayList<PushedCondition>();
         pushed.forEach(condition -> offered.add(condition.to(entry, columns)));
         inner.pushed = offered;
+        inner.leadingRows = level.leadingRows;
         inner.wantedOrders = wanted;
         var steps = new QueryPlanner(inner).plan();
         level.isVolatile |= inner.isVolatile;

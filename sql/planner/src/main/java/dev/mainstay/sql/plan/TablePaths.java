@@ -48,10 +48,7 @@ final class TablePaths {
         if (table.filters.size() > 1) {
             addBitmapPaths(table);
         }
-        var nearest = graph.level.nearest;
-        if (nearest != null && graph.tables == table.bit && graph.joinClauses().isEmpty()) {
-            usable.forEach(key -> NearestPaths.add(key, nearest));
-        }
+        usable.forEach(key -> NearestPaths.add(key, graph, useful, selectivity));
         var ors = new OrPaths(indexPaths, table, keys);
         ors.addForFilters();
         var joinClauses = movableClauses(table);

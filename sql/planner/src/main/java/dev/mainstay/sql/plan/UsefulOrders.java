@@ -63,6 +63,14 @@ final class UsefulOrders {
         joined.merge(orders.canonical(operand), tables, (a, b) -> a | b);
     }
 
+    /// Returns the keys with which the wanted orders begin.
+    List<Expr.SortKey> firstKeys() {
+        return wanted.orders().stream()
+                .flatMap(order -> orders.significant(order).stream().limit(1))
+                .distinct()
+                .toList();
+    }
+
     /// Returns the useful part of an index's order.
     List<Path.Order> ofIndex(List<Path.Order> order, long table) {
         return of(orders.normalized(order), table);
@@ -126,6 +134,7 @@ final class UsefulOrders {
                                         : part instanceof Expr.AggregateCall
                                                 || part instanceof Expr.WindowCall
                                                 || part instanceof Expr.Grouping
-                                                || part instanceof Expr.SubPlan);
+                                                || (part instanceof Expr.SubPlan subquery
+                                                        && !PushedCondition.isInitPlan(subquery)));
     }
 }

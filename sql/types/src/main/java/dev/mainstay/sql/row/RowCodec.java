@@ -1,7 +1,9 @@
 package dev.mainstay.sql.row;
 
+import dev.mainstay.sql.type.FloatVector;
 import dev.mainstay.sql.type.Interval;
 import dev.mainstay.sql.type.PgType;
+import dev.mainstay.sql.type.SparseVector;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.List;
@@ -73,7 +75,7 @@ public final class RowCodec implements RowFormat {
                         sink.allowsSearchable()
                                 ? forms[i].searchableBytes(value)
                                 : forms[i].bytes(value);
-                if (parts[i].length > sink.rowBytesMax()) {
+                if (parts[i].length > inlineBytesMax(value, sink)) {
                     // Storing it at once leaves only one large copy in memory.
                     parts[i] = sink.store(parts[i]).encode();
                     outside.set(i);
@@ -92,6 +94,14 @@ public final class RowCodec implements RowFormat {
             outside.set(largest);
         }
         return assemble(row, parts, outside);
+    }
+
+    /// Returns the size above which a value leaves any row. An embedding leaves at 2 kB, as in
+    /// PostgreSQL, because most scans and updates of its table do not need it.
+    private static int inlineBytesMax(Object value, LargeValueSink sink) {
+        return value instanceof FloatVector || value instanceof SparseVector
+                ? Math.max(LargeValue.Reference.BYTES, sink.rowBytesMax() / 4)
+                : sink.rowBytesMax();
     }
 
     /// Returns the column of the largest value that is still within the row.

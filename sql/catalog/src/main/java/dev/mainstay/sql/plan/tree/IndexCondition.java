@@ -75,9 +75,25 @@ public sealed interface IndexCondition {
     record Search(int position, String operator, @Nullable Operand operand, boolean isAny)
             implements IndexCondition {}
 
-    /// The row may be among the first `count` of `ORDER BY column operator value`. It is the only
-    /// key of a scan of an `hnsw` or `ivfflat` index.
-    record Nearest(String operator, Expr value, Expr count) implements IndexCondition {}
+    /// `ORDER BY column operator value`. It is the only key of a scan of an `hnsw` or `ivfflat`
+    /// index.
+    ///
+    /// @param count how many rows the scan is expected to return, or NULL for all
+    /// @param distance computes the distance from the scan's row, and from a second row that has
+    ///   only the value
+    record Nearest(
+            String operator, Expr value, Expr count, Expr distance, List<DistanceBound> bounds)
+            implements IndexCondition {}
+
+    /// A part of a scan's filter that, once it fails for a distance from `value`, fails for all
+    /// greater ones.
+    ///
+    /// @param condition reads a row that has only the distance
+    record DistanceBound(Expr value, Expr condition) {
+        DistanceBound map(UnaryOperator<Expr> by) {
+            return new DistanceBound(by.apply(value), by.apply(condition));
+        }
+    }
 
     enum PatternSyntax {
         LIKE,
@@ -96,6 +112,7 @@ public sealed interface IndexCondition {
             case RowComparison c -> c.operands().stream().map(Operand::value).toList();
             case NullTest _, Skip _ -> List.of();
             case Search c -> c.operand() == null ? List.of() : List.of(c.operand().value());
+            // The filter has the expressions of the bounds too.
             case Nearest c -> List.of(c.value(), c.count());
             case Prefix c -> List.of(c.pattern());
         };
@@ -113,7 +130,13 @@ public sealed interface IndexCondition {
                             ? c
                             : new Search(
                                     c.position(), c.operator(), c.operand().map(by), c.isAny());
-            case Nearest c -> new Nearest(c.operator(), by.apply(c.value()), by.apply(c.count()));
+            case Nearest c ->
+                    new Nearest(
+                            c.operator(),
+                            by.apply(c.value()),
+                            by.apply(c.count()),
+                            c.distance(),
+                            c.bounds().stream().map(bound -> bound.map(by)).toList());
             case Prefix c -> new Prefix(c.syntax(), by.apply(c.pattern()), c.isPadded());
         };
     }

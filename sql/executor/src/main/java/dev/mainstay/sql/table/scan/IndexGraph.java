@@ -2,7 +2,6 @@ package dev.mainstay.sql.table.scan;
 
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.index.VectorGraph;
-import dev.mainstay.sql.index.VectorTokenizer;
 import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.table.layout.ChildTables;
 import dev.mainstay.sql.table.layout.IndexKeys;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// The [VectorGraph] of one index, which follows the history of the store. It has every entry that
 /// existed at any revision from its load up to its position.
@@ -29,14 +29,14 @@ final class IndexGraph {
     /// Volatile: written by [#catchUp], after the changes.
     private volatile Position position;
 
-    /// Loads the entries, and links none.
-    IndexGraph(VectorGraphs.Definition definition, ReadView view) {
+    /// How many vectors were linked when the graph was last read or written.
+    private int saved;
+
+    /// Adds the entries of a state to a graph that has none, and links nothing.
+    private IndexGraph(VectorGraphs.Definition definition, VectorGraph graph, ReadView view) {
         this.definition = definition;
-        graph =
-                new VectorGraph(
-                        new VectorTokenizer(definition.operatorClass()),
-                        definition.neighbours(),
-                        definition.buildBreadth());
+        this.graph = graph;
+        saved = graph.linked();
         range = range(definition.storage(), false);
         position = view.position();
         loaded = position.revision();
@@ -44,9 +44,41 @@ final class IndexGraph {
                 definition,
                 view,
                 key -> {
-                    graph.add(key);
+                    graph.add(key, view.position().revision());
                     return true;
                 });
+    }
+
+    /// Loads the entries of a state. Their vectors keep the links that the graph's file has, unless
+    /// the result would be worn or take more than `room` of the heap.
+    static IndexGraph load(
+            VectorGraphs.Definition definition, ReadView view, VectorGraphFiles files, long room) {
+        var restored = restore(definition, view, files, room);
+        if (restored != null) {
+            return restored;
+        }
+        files.delete(definition);
+        return new IndexGraph(definition, definition.newGraph(), view);
+    }
+
+    private static @Nullable IndexGraph restore(
+            VectorGraphs.Definition definition, ReadView view, VectorGraphFiles files, long room) {
+        var graph = files.read(definition, room);
+        if (graph == null) {
+            return null;
+        }
+        var restored = new IndexGraph(definition, graph, view);
+        return graph.isWorn() || graph.bytes() > room - room / 16 ? null : restored;
+    }
+
+    /// Writes the graph's file if the graph has grown by a twentieth or, during a build, by a half.
+    void saveIfDue(VectorGraphFiles files) {
+        int step = graph.unlinked() > saved / 20 ? saved / 2 : saved / 20;
+        if (graph.linked() > saved + step) {
+            // A write that fails is not repeated at once.
+            saved = graph.linked();
+            files.write(definition, graph);
+        }
     }
 
     /// Returns the keys of an index's entries for vectors, or of those for NULL.
@@ -159,9 +191,9 @@ final class IndexGraph {
                             ? VectorGraph.entryBytes(key.bytes(), to.definition.neighbours())
                             : 0;
             if (!change.isPut()) {
-                to.graph.delete(key, revision);
+                to.graph.delete(key.bytes(), revision);
             } else if (room >= 0) {
-                to.graph.add(key.bytes());
+                to.graph.add(key.bytes(), revision);
             } else {
                 full.add(to);
                 return false;

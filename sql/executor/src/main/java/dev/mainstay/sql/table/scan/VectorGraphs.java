@@ -2,8 +2,11 @@ package dev.mainstay.sql.table.scan;
 
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.index.VectorGraph;
+import dev.mainstay.sql.index.VectorTokenizer;
 import dev.mainstay.sql.memory.NodeHeap;
+import dev.mainstay.sql.table.layout.TableLayout;
 import dev.mainstay.sql.txn.store.ReplicatedStore;
+import dev.mainstay.sql.type.FloatVector;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.support.Deadline;
 import java.time.Duration;
@@ -15,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The graphs of a node's vector indexes, within a share of the heap. One background thread calls
@@ -40,13 +44,28 @@ public final class VectorGraphs implements NodeHeap.Releasable {
     ///
     /// @param neighbours the option `m`
     /// @param buildBreadth the option `ef_construction`
-    public record Definition(int storage, String operatorClass, int neighbours, int buildBreadth) {}
+    public record Definition(int storage, String operatorClass, int neighbours, int buildBreadth) {
+        VectorGraph newGraph() {
+            return new VectorGraph(new VectorTokenizer(operatorClass), neighbours, buildBreadth);
+        }
+    }
 
     /// A valid index.
     ///
     /// @param name names the index in the journal
     /// @param lists the option of `ivfflat`; 0 for `hnsw`
-    public record Wanted(String name, Definition definition, int lists) {}
+    /// @param table returns the newest layout of the index's table, or null if the table is gone
+    public record Wanted(
+            String name, Definition definition, int lists, Supplier<@Nullable TableLayout> table) {
+        private VectorGraph.RowReader rows(ReadView view) {
+            var layout = table.get();
+            var precision =
+                    definition.operatorClass.startsWith("halfvec")
+                            ? FloatVector.Precision.HALF
+                            : FloatVector.Precision.SINGLE;
+            return layout == null ? _ -> List.of() : new RowVectors(layout, view, precision);
+        }
+    }
 
     record Found(VectorGraph graph, int lists) {}
 
@@ -188,7 +207,7 @@ public final class VectorGraphs implements NodeHeap.Releasable {
     ///
     /// @param heapBytes the heap that all graphs may take
     /// @param report receives the name of each index whose graph does not fit
-    public boolean runUpkeep(long heapBytes, Consumer<String> report) {
+    public boolean runUpkeep(long heapBytes, VectorGraphFiles files, Consumer<String> report) {
         bytesMax = heapBytes;
         if (slots.isEmpty()) {
             return false;
@@ -197,10 +216,14 @@ public final class VectorGraphs implements NodeHeap.Releasable {
         for (var slot : slots.values()) {
             var current = slot.current;
             if (current == null || (current.graph.isWorn() && slot.next == null)) {
-                load(slot, report);
+                load(slot, files, report);
             }
         }
-        return link();
+        boolean hasWork = link();
+        for (var slot : slots.values()) {
+            slot.graphs().stream().limit(1).forEach(newest -> newest.saveIfDue(files));
+        }
+        return hasWork;
     }
 
     /// Catches up, and drops the graphs that cannot.
@@ -218,7 +241,7 @@ public final class VectorGraphs implements NodeHeap.Releasable {
         }
     }
 
-    private void load(Slot slot, Consumer<String> report) {
+    private void load(Slot slot, VectorGraphFiles files, Consumer<String> report) {
         var others =
                 slots.values().stream()
                         .filter(other -> !other.equals(slot) && other.current != null)
@@ -250,7 +273,7 @@ public final class VectorGraphs implements NodeHeap.Releasable {
                 slot.drop();
             }
             NodeHeap.OF_PROCESS.addReleasable(this);
-            var loaded = new IndexGraph(wanted.definition(), view);
+            var loaded = IndexGraph.load(wanted.definition(), view, files, bytesMax - heldBytes());
             slot.postpone(Duration.ZERO, 0);
             if (slot.current == null) {
                 slot.current = loaded;
@@ -273,12 +296,8 @@ public final class VectorGraphs implements NodeHeap.Releasable {
         }
         works.sort(Comparator.comparingInt(Work::unlinked));
         for (var work : works) {
-            for (int i = 0; i < work.unlinked; i++) {
-                Interrupts.check();
-                if (end.hasPassed() || work.slot.current == null) {
-                    return true;
-                }
-                linkNext(work.slot, work.graph);
+            if (work.unlinked > 0 && !link(work.slot, work.graph, work.unlinked, end)) {
+                return true;
             }
             if (work.graph.equals(work.slot.next)) {
                 work.slot.current = work.graph;
@@ -288,9 +307,24 @@ public final class VectorGraphs implements NodeHeap.Releasable {
         return false;
     }
 
-    private static void linkNext(Slot slot, IndexGraph to) {
+    /// Links `count` vectors. Returns false if the time has run out, or the graph was dropped.
+    private boolean link(Slot slot, IndexGraph to, int count, Deadline end) {
+        try (var view = store.open()) {
+            var rows = slot.wanted.rows(view);
+            for (int i = 0; i < count; i++) {
+                Interrupts.check();
+                if (end.hasPassed() || slot.current == null) {
+                    return false;
+                }
+                linkNext(slot, to, rows);
+            }
+        }
+        return true;
+    }
+
+    private static void linkNext(Slot slot, IndexGraph to, VectorGraph.RowReader rows) {
         try {
-            to.graph.linkNext();
+            to.graph.linkNext(rows);
         } catch (RuntimeException | Error e) {
             slot.postpone(RETRY, Long.MAX_VALUE);
             slot.drop();
