@@ -83,6 +83,7 @@ class ScriptsTest {
     @ParameterizedTest
     @MethodSource("scripts")
     @Tag("long")
+    @Tag("release")
     void answers_areTheSame_afterAnotherSessionHasPlanned(Path file) throws IOException {
         assertPlaysAsRecorded(file, () -> new EarlierSession().server);
     }

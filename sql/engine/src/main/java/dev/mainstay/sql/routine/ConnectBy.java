@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param order the order of siblings; null if the result has no serial number
 /// @param delimiter null if the result has no branch
 record ConnectBy(
-        TextRows rows,
+        TablefuncCall call,
         String table,
         String key,
         String parentKey,
@@ -40,7 +40,7 @@ record ConnectBy(
             }
             var number = Integer.toString(serial);
             var fourth = delimiter == null ? number : String.join(delimiter, branch);
-            rows.add(
+            call.add(
                     new @Nullable String[] {
                         visit.key, visit.parent, Integer.toString(visit.level), fourth, number
                     });
@@ -56,11 +56,11 @@ record ConnectBy(
                 "SELECT %1$s, %2$s FROM %3$s WHERE %2$s = E'%4$s' AND %1$s <> %2$s"
                         .formatted(key, parentKey, table, literal);
         var children = new CheckedList<Visit>();
-        rows.read(
+        call.read(
                 order == null ? query : query + " ORDER BY " + order,
                 (types, row) -> {
                     require(
-                            types.equals(List.of(rows.type(0), rows.type(1))),
+                            types.equals(List.of(call.type(0), call.type(1))),
                             "SQL key field type does not match return key field type.");
                     children.add(new Visit(String.valueOf(row[0]), row[1], parent.level + 1));
                 });
@@ -69,12 +69,12 @@ record ConnectBy(
 
     private void checkResult() {
         int width = 3 + (delimiter == null ? 0 : 1) + (order == null ? 0 : 1);
-        require(rows.width() == width, "Query-specified return tuple has wrong number of columns.");
-        require(rows.type(0) == rows.type(1), "First two columns must be the same type.");
-        require(rows.type(2) == Oids.INT4, "Third column must be type integer.");
-        require(delimiter == null || rows.type(3) == Oids.TEXT, "Fourth column must be type text.");
+        require(call.width() == width, "Query-specified return tuple has wrong number of columns.");
+        require(call.type(0) == call.type(1), "First two columns must be the same type.");
+        require(call.type(2) == Oids.INT4, "Third column must be type integer.");
+        require(delimiter == null || call.type(3) == Oids.TEXT, "Fourth column must be type text.");
         require(
-                order == null || rows.type(width - 1) == Oids.INT4,
+                order == null || call.type(width - 1) == Oids.INT4,
                 "Last column must be type integer.");
     }
 

@@ -12,24 +12,24 @@ import org.jspecify.annotations.Nullable;
 /// One call of `crosstab`, which makes a row of each run of source rows with the same first column.
 final class Crosstab {
 
-    private final TextRows rows;
+    private final TablefuncCall call;
     private final @Nullable String[] current;
 
     /// The number of source rows in the current run.
     private long count;
 
-    Crosstab(TextRows rows) {
-        if (rows.width() < 2) {
+    Crosstab(TablefuncCall call) {
+        if (call.width() < 2) {
             throw SqlErrors.syntax(
                     "query-specified return tuple and crosstab function are not compatible");
         }
-        this.rows = rows;
-        current = new @Nullable String[rows.width()];
+        this.call = call;
+        current = new @Nullable String[call.width()];
     }
 
     /// Fills the columns from left to right, whatever the categories are.
     void byPosition(String source) {
-        rows.read(
+        call.read(
                 source,
                 (types, row) -> {
                     if (count == 0) {
@@ -47,11 +47,11 @@ final class Crosstab {
         if (types.size() != 3) {
             throw invalidSource();
         }
-        if (types.getFirst() != rows.type(0)) {
+        if (types.getFirst() != call.type(0)) {
             throw SqlErrors.typeMismatch("invalid return type")
                     .withDetail("SQL rowid datatype does not match return rowid datatype.");
         }
-        if (IntStream.range(1, current.length).anyMatch(i -> rows.type(i) != types.getLast())) {
+        if (IntStream.range(1, current.length).anyMatch(i -> call.type(i) != types.getLast())) {
             throw SqlErrors.syntax("return and sql tuple descriptions are incompatible");
         }
     }
@@ -60,7 +60,7 @@ final class Crosstab {
     /// category and the value.
     void byCategory(String source, String categoryQuery) {
         var categories = categories(categoryQuery);
-        rows.read(
+        call.read(
                 source,
                 (_, row) -> {
                     int leading = row.length - 2;
@@ -91,7 +91,7 @@ final class Crosstab {
 
     private Map<String, Integer> categories(String query) {
         var columns = new HashMap<String, Integer>();
-        rows.read(
+        call.read(
                 query,
                 (_, row) -> {
                     if (row.length != 1) {
@@ -122,7 +122,7 @@ final class Crosstab {
 
     private void finishRun() {
         if (count > 0) {
-            rows.add(current);
+            call.add(current);
         }
         count = 0;
     }

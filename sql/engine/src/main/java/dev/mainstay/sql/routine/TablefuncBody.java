@@ -30,12 +30,12 @@ record TablefuncBody(String symbol) implements RoutineExecutor.Body {
             drawNormal(host.env(), results, arguments);
             return;
         }
-        var rows = new TextRows(host, results);
+        var call = new TablefuncCall(host, results);
         switch (symbol) {
-            case "crosstab" -> new Crosstab(rows).byPosition(text(arguments[0]));
+            case "crosstab" -> new Crosstab(call).byPosition(text(arguments[0]));
             case "crosstab_hash" ->
-                    new Crosstab(rows).byCategory(text(arguments[0]), text(arguments[1]));
-            default -> connectBy(rows, arguments, symbol.endsWith("_serial"));
+                    new Crosstab(call).byCategory(text(arguments[0]), text(arguments[1]));
+            default -> connectBy(call, arguments, symbol.endsWith("_serial"));
         }
     }
 
@@ -49,12 +49,13 @@ record TablefuncBody(String symbol) implements RoutineExecutor.Body {
         }
     }
 
-    private static void connectBy(TextRows rows, @Nullable Object[] arguments, boolean isOrdered) {
+    private static void connectBy(
+            TablefuncCall call, @Nullable Object[] arguments, boolean isOrdered) {
         int root = isOrdered ? 4 : 3;
         var order = isOrdered ? text(arguments[3]) : null;
         var delimiter = arguments.length > root + 2 ? text(arguments[root + 2]) : null;
         new ConnectBy(
-                        rows,
+                        call,
                         text(arguments[0]),
                         text(arguments[1]),
                         text(arguments[2]),

@@ -21,7 +21,7 @@
 ///
 /// **The queries of built-in functions:** [FunctionQuery], [BuiltInStatements].
 ///
-/// **The extension `tablefunc`:** [TablefuncBody], [Crosstab], [ConnectBy], [TextRows].
+/// **The extension `tablefunc`:** [TablefuncBody], [Crosstab], [ConnectBy], [TablefuncCall].
 ///
 /// **Errors:** [CallStack], [ErrorContext], [ErrorConditions].
 ///

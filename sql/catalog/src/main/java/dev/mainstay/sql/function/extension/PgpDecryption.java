@@ -32,7 +32,7 @@ record PgpDecryption(PgpOptions options, boolean isText) {
     private static final int BUFFER = 1 << 12;
 
     Object withPassword(byte[] message, char[] password) {
-        return PgpWork.checked(() -> {
+        return PgpOperation.checked(() -> {
             if (!(open(message).get(0) instanceof PGPPBEEncryptedData data
                     && firstPacket(message) instanceof SymmetricKeyEncSessionPacket session)) {
                 throw CipherErrors.corrupt();
@@ -45,7 +45,7 @@ record PgpDecryption(PgpOptions options, boolean isText) {
     }
 
     Object withKey(byte[] message, byte[] exported, @Nullable String password) {
-        return PgpWork.checked(() -> {
+        return PgpOperation.checked(() -> {
             var key = PgpKey.parse(exported).forDecryption(password);
             for (var recipient : open(message)) {
                 if (recipient instanceof PGPPublicKeyEncryptedData data
@@ -60,7 +60,7 @@ record PgpDecryption(PgpOptions options, boolean isText) {
 
     /// Returns the id of a key, or of the key that a message needs.
     static String keyId(byte[] data) {
-        return PgpWork.checked(() ->
+        return PgpOperation.checked(() ->
                 switch (firstPacket(data)) {
                     case null -> throw CipherErrors.of("No encryption key found");
                     case SymmetricKeyEncSessionPacket _ -> "SYMKEY";

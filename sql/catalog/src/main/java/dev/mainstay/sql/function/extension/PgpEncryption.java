@@ -30,7 +30,7 @@ record PgpEncryption(PgpOptions options, boolean isText) {
         if (options.keyCipher != 0 && options.keyCipher != options.cipher) {
             throw SqlErrors.notSupported("s2k-cipher-algo must be the same as cipher-algo");
         }
-        return PgpWork.checked(() -> {
+        return PgpOperation.checked(() -> {
             var digest = new BcPGPDigestCalculatorProvider().get(options.digest);
             return encrypt(
                     plain,
@@ -40,7 +40,7 @@ record PgpEncryption(PgpOptions options, boolean isText) {
     }
 
     Bytes withKey(byte[] plain, byte[] exported) {
-        return PgpWork.checked(() -> {
+        return PgpOperation.checked(() -> {
             var key = PgpKey.parse(exported).forEncryption();
             return encrypt(plain, new BcPublicKeyKeyEncryptionMethodGenerator(key));
         });

@@ -3,7 +3,7 @@
 /// - `hstore`: [HstoreFunctions], [HstoreRecords].
 /// - `pgcrypto`: [DigestFunctions], and [PasswordFunctions] with [Bcrypt] and [Md5Crypt].
 /// - The ciphers of `pgcrypto`: [CipherFunctions], [CipherErrors], [RawCipher], [PgpEncryption],
-///   [PgpDecryption], [PgpKey], [PgpOptions], [PgpArmor], [PgpWork].
+///   [PgpDecryption], [PgpKey], [PgpOptions], [PgpArmor], [PgpOperation].
 /// - `cube`: [CubeFunctions].
 /// - `fuzzystrmatch`: [FuzzyMatchFunctions], [Metaphone].
 /// - `ltree`: [LtreeFunctions].

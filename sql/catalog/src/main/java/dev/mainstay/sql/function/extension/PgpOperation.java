@@ -4,15 +4,15 @@ import dev.mainstay.sql.error.SqlException;
 import java.io.IOException;
 import org.bouncycastle.openpgp.PGPException;
 
-/// Work on OpenPGP data that a user has supplied.
+/// An encryption or a decryption of OpenPGP data that a user has supplied.
 @FunctionalInterface
-interface PgpWork<T> {
+interface PgpOperation<T> {
 
     T run() throws IOException, PGPException;
 
     /// Gives all failures one message, so that none tells how far a forged message was read. Bouncy
     /// Castle reports some malformed packets by unchecked exceptions.
-    static <T> T checked(PgpWork<T> work) {
+    static <T> T checked(PgpOperation<T> work) {
         try {
             return work.run();
         } catch (SqlException e) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The queries and the result of one call of a `tablefunc` function. As in PostgreSQL, values pass
 /// from a query to the result as text.
-final class TextRows {
+final class TablefuncCall {
 
     private final RoutineHost host;
     private final RoutineResults results;
@@ -28,7 +28,7 @@ final class TextRows {
         void accept(List<Integer> types, @Nullable String[] row);
     }
 
-    TextRows(RoutineHost host, RoutineResults results) {
+    TablefuncCall(RoutineHost host, RoutineResults results) {
         var row = results.row();
         if (row == null) {
             throw SqlErrors.notSupported(
