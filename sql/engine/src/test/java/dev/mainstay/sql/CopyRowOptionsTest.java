@@ -63,15 +63,10 @@ class CopyRowOptionsTest {
     }
 
     @Test
-    void anOmittedColumn_mustPassItsDomain_afterTheBeforeTriggers() {
-        client.copyData = new ByteArrayInputStream("1\n".getBytes(UTF_8))::read;
-        assertThat(ask("copy t (id) from stdin")).startsWith("! 23502 domain positive");
-        ask(
-                "create function fill() returns trigger language plpgsql as 'begin new.p = 1;"
-                        + " return new; end'");
-        ask("create trigger fill before insert on t for each row execute function fill()");
-        client.copyData = new ByteArrayInputStream("1\n".getBytes(UTF_8))::read;
-        assertThat(ask("copy t (id) from stdin")).isEqualTo("COPY 1");
+    void anOmittedColumn_skipsItsDomainAsInPostgres_withAWarning() {
+        client.copyData = new ByteArrayInputStream("1\n2\n".getBytes(UTF_8))::read;
+        assertThat(ask("copy t (id) from stdin")).isEqualTo("COPY 2");
+        assertThat(client.notices).singleElement().asString().contains("domain forbids NULL");
     }
 
     @Test

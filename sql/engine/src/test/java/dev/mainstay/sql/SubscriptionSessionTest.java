@@ -1,6 +1,7 @@
 package dev.mainstay.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.sql.catalog.Subscription;
@@ -126,9 +127,9 @@ class SubscriptionSessionTest {
     }
 
     @Test
-    void aColumnThatThePublisherLacks_mustPassItsDomain() {
+    void aColumnThatThePublisherLacks_skipsItsDomainAsInPostgres() {
         ask("alter table t add own given default 1; alter table t alter own drop default");
-        assertFails("23502", () -> insert(startWorker(), COPY_LSN, "2", "2"));
+        assertThatCode(() -> insert(startWorker(), COPY_LSN, "2", "2")).doesNotThrowAnyException();
     }
 
     @Test

@@ -184,6 +184,7 @@ public final class BuiltInObjects {
                         null,
                         null,
                         false,
+                        false,
                         false));
         list.add(new Comment(CLASS_DATABASE, oid, 0, comment));
         if (isTemplate) {

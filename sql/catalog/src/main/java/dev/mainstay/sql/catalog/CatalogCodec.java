@@ -160,7 +160,8 @@ public final class CatalogCodec {
                 .optional(database.collatorVersion())
                 .section()
                 .flag(database.hasStems18())
-                .flag(database.areStemsChosen());
+                .flag(database.areStemsChosen())
+                .flag(database.findsBothStems());
     }
 
     private static PgDatabase database(CatalogFieldReader from) {
@@ -175,6 +176,7 @@ public final class CatalogCodec {
                 from.text(),
                 from.optional(),
                 from.optional(),
+                from.flag(),
                 from.flag(),
                 from.flag());
     }

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param collatorVersion the collator's version when the database was created or refreshed
 /// @param hasStems18 whether text search has the stemmers of PostgreSQL 18, and not those of 15
 /// @param areStemsChosen whether the owner has set [#STEMMER_VERSION]
+/// @param findsBothStems whether a query also looks for the stems of the other version
 @Copyable
 public record PgDatabase(
         int oid,
@@ -30,14 +31,15 @@ public record PgDatabase(
         @Nullable String icuLocale,
         @Nullable String collatorVersion,
         boolean hasStems18,
-        boolean areStemsChosen)
+        boolean areStemsChosen,
+        boolean findsBothStems)
         implements CatalogObject, PgDatabaseBuilder.With {
 
     /// The setting that shows [#stemmerVersion].
     public static final String STEMMER_VERSION = "ha.stemmer_version";
 
     public String stemmerVersion() {
-        return hasStems18 ? "18" : "15";
+        return findsBothStems ? "both" : hasStems18 ? "18" : "15";
     }
 
     @Override

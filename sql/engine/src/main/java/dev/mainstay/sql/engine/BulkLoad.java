@@ -24,7 +24,6 @@ import dev.mainstay.sql.plan.RowRuleReader;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
-import dev.mainstay.sql.query.OmittedColumns;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.VirtualColumns;
 import dev.mainstay.sql.service.Progress;
@@ -87,7 +86,7 @@ final class BulkLoad implements Rows {
                         new int[0],
                         List.of(),
                         -1,
-                        rules.with(domainChecks(table, columns, execution)),
+                        rules,
                         null,
                         null,
                         List.of(),
@@ -124,13 +123,6 @@ final class BulkLoad implements Rows {
         return table.kind() == RelationKind.VIEW ? load.passed : count;
     }
 
-    private static List<Query.ViewCheck> domainChecks(
-            Relation table, List<Integer> columns, Execution execution) {
-        return OmittedColumns.checks(table, columns, execution.catalog()).stream()
-                .map(check -> new Query.ViewCheck(Query.CheckKind.INSERTED_ROW, "", check))
-                .toList();
-    }
-
     /// Returns the given rows with all of the table's columns, without storing them.
     static Rows completed(
             Relation table,
@@ -138,13 +130,10 @@ final class BulkLoad implements Rows {
             Rows given,
             StatementContext work,
             Execution execution) {
-        var checks = OmittedColumns.checks(table, columns, execution.catalog());
         return new BulkLoad(
                 given,
                 values(table, columns, work, execution),
-                Evaluators.condition(
-                        checks.isEmpty() ? null : new Expr.Bool(Expr.BoolKind.AND, checks, 0),
-                        execution),
+                condition(table, null, work, execution),
                 work.env().session().progress());
     }
 

@@ -7,6 +7,7 @@ import dev.mainstay.sql.ast.SessionStmt.ExplainStmt;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.ast.TypeName;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.SessionCatalog;
 import dev.mainstay.sql.error.Notice;
@@ -193,6 +194,13 @@ public interface Engine {
 
     /// Analyzes the WHERE clause of a COPY FROM, only to raise its errors.
     void checkCondition(Relation table, Expression where, StatementContext work);
+
+    /// Warns of each column that a COPY FROM has left NULL against its domain.
+    void warnOfOmittedDomains(Relation table, List<Integer> columns, StatementContext work);
+
+    /// Prepares text search for rows that come from another server. Returns whether the catalog has
+    /// changed.
+    boolean noteImport(Relation table, List<Column> columns, StatementContext work);
 
     /// Executes a DDL or maintenance statement. Returns the row count if the command tag has one,
     /// else -1.

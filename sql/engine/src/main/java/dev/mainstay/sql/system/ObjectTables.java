@@ -200,7 +200,10 @@ final class ObjectTables {
             var own = RoleSettings.stored(catalog, database.oid(), ServerVersion.SETTING);
             var reported = RoleSettings.inDatabase(catalog, database.oid(), ServerVersion.SETTING);
             if (database.allowsConnections()
-                    && (database.hasStems18() ? !"18".equals(own) : "18".equals(reported))) {
+                    && (database.findsBothStems()
+                            || (database.hasStems18()
+                                    ? !"18".equals(own)
+                                    : "18".equals(reported)))) {
                 var key = List.of(database.oid(), 0);
                 var known = all.get(key);
                 var values =

@@ -18,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,7 @@ final class CatalogComparison {
     private final UndoContext context;
     private final CatalogView past;
     private final CatalogView today;
+    private final ObjectDetails pastDetails;
 
     /// See [UndoContext#namesFor]. Null until it is needed, because it copies the catalog.
     private @Nullable CatalogView names;
@@ -39,12 +41,20 @@ final class CatalogComparison {
         this.context = context;
         this.past = past;
         today = context.today();
+        pastDetails = new ObjectDetails(context.withOwnPrivileges(past), today);
     }
 
     /// @param tables the past descriptors of the restored tables
     void report(List<Relation> tables) {
         var before = withDependents(past, tables);
-        var restored = tables.stream().map(Relation::oid).collect(Collectors.toSet());
+        var restored =
+                tables.stream()
+                        .flatMap(table ->
+                                Stream.concat(
+                                        Stream.of(table),
+                                        PastSequences.owned(past, table).stream()))
+                        .map(Relation::oid)
+                        .collect(Collectors.toSet());
         var relations = new TreeMap<Integer, Relation>();
         before.forEach(object ->
                 past.relationsMentioning(object.object())
@@ -86,8 +96,8 @@ final class CatalogComparison {
         }
         var place =
                 " of %s %s".formatted(ObjectDescriptions.kind(now), UndoContext.name(today, now));
-        var unmatched = TableParts.of(context, today, now);
-        for (var part : TableParts.of(context, past, old)) {
+        var unmatched = TableParts.of(context, today, now, new ObjectDetails(today, today));
+        for (var part : TableParts.of(context, past, old, pastDetails)) {
             var successor = successor(part, unmatched);
             unmatched.remove(successor);
             if (isRestored || dependents.contains(part.address())) {
@@ -108,16 +118,30 @@ final class CatalogComparison {
             context.warn(
                     new SqlException(SqlState.WARNING, old.label() + place + " does not come back")
                             .withDetail("It was: " + definition(old, past, past)));
-        } else if (!old.stored().equals(now.stored())) {
+            return;
+        }
+        if (!old.stored().equals(now.stored())) {
             var was = definition(old, past, past);
             var is = definition(now, today, today);
             if (!was.equals(is) && !definition(old, past, names()).equals(is)) {
-                context.warn(
-                        new SqlException(
-                                        SqlState.WARNING, now.label() + place + " is not as it was")
-                                .withDetail("It was: " + was + "\nIt is: " + is));
+                warnOfChange(now.label() + place, was, is);
             }
         }
+        var labels = new TreeSet<>(old.details().keySet());
+        labels.addAll(now.details().keySet());
+        for (var label : labels) {
+            var was = old.details().getOrDefault(label, "(none)");
+            var is = now.details().getOrDefault(label, "(none)");
+            if (!was.equals(is)) {
+                warnOfChange(label + " of " + now.label() + place, was, is);
+            }
+        }
+    }
+
+    private void warnOfChange(String object, String was, String is) {
+        context.warn(
+                new SqlException(SqlState.WARNING, object + " is not as it was")
+                        .withDetail("It was: " + was + "\nIt is: " + is));
     }
 
     private static @Nullable Part successor(Part old, List<Part> parts) {

@@ -60,9 +60,7 @@ public final class TableApplier implements AutoCloseable {
                         remote.text(),
                         remote.columns().stream().map(RemoteRelation.Column::name).toList(),
                         execution.env().isMirrorSession());
-        writer =
-                new ReplicaWriter(
-                        tables, table, columns.stream().map(Column::number).toList(), execution);
+        writer = new ReplicaWriter(tables, table, execution);
         for (var column : table.columns()) {
             if (!column.isDropped() && !column.isGenerated() && !columns.contains(column)) {
                 var value =

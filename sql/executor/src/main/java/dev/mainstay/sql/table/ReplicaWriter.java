@@ -2,11 +2,8 @@ package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
-import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.kind.TriggerEvent;
-import dev.mainstay.sql.query.OmittedColumns;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.table.layout.TableLayout;
 import dev.mainstay.sql.table.lock.RowSearch;
@@ -31,17 +28,11 @@ public final class ReplicaWriter {
     private final ForeignKeyChecks checks;
     private final ResultTable root;
     private final Execution execution;
-    private final Evaluator[] domainChecks;
 
     /// A locked row, and the table or partition that holds it.
     private record Located(ResultTable table, RowSearch.Found found) {}
 
-    /// @param sent the numbers of the columns that the publisher sends
-    public ReplicaWriter(
-            StoredTables tables, Relation table, List<Integer> sent, Execution execution) {
-        domainChecks =
-                Evaluators.compile(
-                        OmittedColumns.checks(table, sent, execution.catalog()), execution);
+    public ReplicaWriter(StoredTables tables, Relation table, Execution execution) {
         transaction = execution.transaction();
         layout = tables.layout(table, execution);
         checks = tables.writerChecks(execution);
@@ -55,9 +46,6 @@ public final class ReplicaWriter {
         var table = root.route(row);
         @Nullable Object[] own = table.columns.toChild(row);
         if (table.prepareInsert(Query.CheckKind.INSERTED_ROW, own)) {
-            for (var check : domainChecks) {
-                var _ = check.value(table.ofRoot(own), Evaluator.NO_ROW);
-            }
             table.insert(own);
         }
         checks.runQueued();

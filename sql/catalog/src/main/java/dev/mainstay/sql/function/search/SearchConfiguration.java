@@ -34,11 +34,23 @@ final class SearchConfiguration {
     private final List<List<SearchDictionary>> byToken;
     private final boolean isAscii;
 
-    private SearchConfiguration(CatalogView catalog, TextSearchObject configuration) {
+    /// This configuration with the other version of the stemmers, if queries look for both.
+    private final @Nullable SearchConfiguration otherStems;
+
+    private SearchConfiguration(
+            CatalogView catalog, TextSearchObject configuration, boolean hasOtherStems) {
+        var database = catalog.database(catalog.databaseOid());
+        otherStems =
+                !hasOtherStems && database != null && database.findsBothStems()
+                        ? new SearchConfiguration(catalog, configuration, true)
+                        : null;
         isAscii = catalog.hasAsciiCtype();
         var dictionaries = new HashMap<Integer, SearchDictionary>();
         for (int oid : configuration.dictionaries()) {
-            dictionaries.put(oid, SearchDictionary.of(get(catalog, Kind.DICTIONARY, oid), catalog));
+            dictionaries.put(
+                    oid,
+                    SearchDictionary.of(
+                            get(catalog, Kind.DICTIONARY, oid), catalog, hasOtherStems));
         }
         byToken =
                 Arrays.stream(TokenType.values())
@@ -56,7 +68,9 @@ final class SearchConfiguration {
         int oid = (int) int8(regconfig);
         return catalog.derived(
                 "text search " + oid,
-                () -> new SearchConfiguration(catalog, get(catalog, Kind.CONFIGURATION, oid)));
+                () ->
+                        new SearchConfiguration(
+                                catalog, get(catalog, Kind.CONFIGURATION, oid), false));
     }
 
     static SearchDictionary dictionary(Env env, int oid) {
@@ -106,6 +120,16 @@ final class SearchConfiguration {
                         dictionaries.isEmpty() ? null : lexize(dictionaries, parser.text(token)));
             }
         }
+    }
+
+    /// Returns the lexeme that the other version of the stemmers makes of a token, or null unless
+    /// queries look for both.
+    @Nullable String otherLexeme(String text, TextParser.Token token) {
+        return otherStems == null
+                ? null
+                : lexize(
+                        otherStems.byToken.get(token.type().number() - 1),
+                        text.substring(token.start(), token.end()));
     }
 
     private static @Nullable String lexize(List<SearchDictionary> dictionaries, String token) {

@@ -92,14 +92,15 @@ final class TextQuery {
         configuration.parse(
                 env,
                 operand.lexeme(),
-                (_, lexeme) -> {
+                (token, lexeme) -> {
                     if (lexeme != null && lexeme.isEmpty()) {
                         stopWords++;
                     } else if (lexeme != null) {
-                        var next =
-                                QueryPart.of(
-                                        new TsQuery.Operand(
-                                                lexeme, operand.weights(), operand.isPrefix()));
+                        var next = withLexeme(operand, lexeme);
+                        var other = configuration.otherLexeme(operand.lexeme(), token);
+                        if (other != null && !other.equals(lexeme)) {
+                            next = next.join(TsQuery.Operator.OR, 0, withLexeme(operand, other));
+                        }
                         // A greater distance would not be accepted as input again.
                         int distance = Math.min(1 + stopWords, TsVector.POSITION_MAX - 1);
                         part = part == null ? next : part.join(operator, distance, next);
@@ -107,5 +108,9 @@ final class TextQuery {
                     }
                 });
         return Objects.requireNonNullElse(part, QueryPart.STOP_WORD);
+    }
+
+    private static QueryPart withLexeme(TsQuery.Operand operand, String lexeme) {
+        return QueryPart.of(new TsQuery.Operand(lexeme, operand.weights(), operand.isPrefix()));
     }
 }

@@ -59,7 +59,8 @@ public final class DatabaseDdl {
                                         template.icuLocale(),
                                         null,
                                         template.hasStems18(),
-                                        template.areStemsChosen()))
+                                        template.areStemsChosen(),
+                                        template.findsBothStems()))
                         .refreshed();
         DatabaseOptions.checkLocale(database, template);
         checkFree(database.name());

@@ -96,7 +96,8 @@ public final class DatabaseOptions {
                 icuLocale(database.icuLocale()),
                 database.collatorVersion(),
                 database.hasStems18(),
-                database.areStemsChosen());
+                database.areStemsChosen(),
+                database.findsBothStems());
     }
 
     /// Returns the locale of the provider `builtin`, or null for another provider.

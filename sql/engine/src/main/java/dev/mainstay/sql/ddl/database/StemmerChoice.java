@@ -61,21 +61,27 @@ public final class StemmerChoice {
             return;
         }
         var value = StoredSettings.value(set);
-        if (value.equals("18")) {
+        boolean isBoth = value.equals("both");
+        if (isBoth || value.equals("18")) {
             ddl.context.transaction().store().require(Feature.STEMMERS_18);
         } else if (!value.equals("15")) {
             throw SqlErrors.invalidParameter(
                             "invalid value for parameter \"%s\": \"%s\""
                                     .formatted(PgDatabase.STEMMER_VERSION, value))
-                    .withHint("Available values: 15, 18.");
+                    .withHint("Available values: 15, 18, both.");
         }
         if (!value.equals(database.stemmerVersion()) && !relations(database).isEmpty()) {
             ddl.warn(
                     SqlState.WARNING,
-                    "stored text search vectors keep their stems: compute them again unless they come from PostgreSQL %s, and REINDEX the indexes that call to_tsvector"
-                            .formatted(value));
+                    isBoth
+                            ? "REINDEX the indexes that call to_tsquery or its relatives"
+                            : "stored text search vectors keep their stems: compute them again unless they come from PostgreSQL %s, and REINDEX the indexes that call to_tsvector or to_tsquery"
+                                    .formatted(value));
         }
-        ddl.put(database.withHasStems18(value.equals("18")).withAreStemsChosen(true));
+        ddl.put(
+                database.withHasStems18(isBoth ? database.hasStems18() : value.equals("18"))
+                        .withFindsBothStems(isBoth)
+                        .withAreStemsChosen(true));
     }
 
     private boolean differsFromVersion(PgDatabase database) {
