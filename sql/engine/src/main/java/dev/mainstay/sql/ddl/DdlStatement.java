@@ -148,7 +148,9 @@ public final class DdlStatement {
     }
 
     public AnalyzerContext analyzer() {
-        return new AnalyzerContext(view(), context.env().formats()).withSchemas(this::checkUsable);
+        return new AnalyzerContext(view(), context.env().formats())
+                .withSchemas(this::checkUsable)
+                .withIsFromDump(context.env().session().backend().isRestoringDump());
     }
 
     private void checkUsable(int namespace) {

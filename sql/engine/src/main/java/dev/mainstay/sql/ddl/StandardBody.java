@@ -104,7 +104,8 @@ public final class StandardBody {
                                 ddl.context.env().formats(),
                                 routine.inputTypes(),
                                 RoutineExecutor.parameters(routine, ddl.view()))
-                        .withSchemas(ddl.analyzer().schemas());
+                        .withSchemas(ddl.analyzer().schemas())
+                        .withIsFromDump(ddl.analyzer().isFromDump());
         var query = Analyzer.forDefinitions(context).analyze(statement);
         references.addAll(QueryReferences.of(query, ddl.view()));
         return query;

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// @param schemas receives each schema that the statement itself names, but none that only a view
 ///   or a default names
 /// @param relations receives each table and view whose name is looked up
+/// @param isFromDump whether the statement restores a definition that an earlier release may have
+///   accepted
 public record AnalyzerContext(
         CatalogView catalog,
         Formats formats,
@@ -21,14 +23,23 @@ public record AnalyzerContext(
         @Nullable VariableResolver variables,
         IntConsumer schemas,
         IntConsumer relations,
-        PastTables past) {
+        PastTables past,
+        boolean isFromDump) {
 
     public AnalyzerContext(
             CatalogView catalog,
             Formats formats,
             @Nullable List<Integer> parameterTypes,
             @Nullable VariableResolver variables) {
-        this(catalog, formats, parameterTypes, variables, _ -> {}, _ -> {}, PastTables.REFUSED);
+        this(
+                catalog,
+                formats,
+                parameterTypes,
+                variables,
+                _ -> {},
+                _ -> {},
+                PastTables.REFUSED,
+                false);
     }
 
     public AnalyzerContext(
@@ -43,20 +54,33 @@ public record AnalyzerContext(
 
     public AnalyzerContext withSchemas(IntConsumer told) {
         return new AnalyzerContext(
-                catalog, formats, parameterTypes, variables, told, relations, past);
+                catalog, formats, parameterTypes, variables, told, relations, past, isFromDump);
     }
 
     public AnalyzerContext withRelations(IntConsumer told) {
         return new AnalyzerContext(
-                catalog, formats, parameterTypes, variables, schemas, told, past);
+                catalog, formats, parameterTypes, variables, schemas, told, past, isFromDump);
     }
 
     AnalyzerContext withParameters(List<Integer> types, @Nullable VariableResolver named) {
-        return new AnalyzerContext(catalog, formats, types, named, schemas, relations, past);
+        return new AnalyzerContext(
+                catalog, formats, types, named, schemas, relations, past, isFromDump);
     }
 
     public AnalyzerContext withPast(PastTables tables) {
         return new AnalyzerContext(
-                catalog, formats, parameterTypes, variables, schemas, relations, tables);
+                catalog,
+                formats,
+                parameterTypes,
+                variables,
+                schemas,
+                relations,
+                tables,
+                isFromDump);
+    }
+
+    public AnalyzerContext withIsFromDump(boolean is) {
+        return new AnalyzerContext(
+                catalog, formats, parameterTypes, variables, schemas, relations, past, is);
     }
 }
