@@ -123,4 +123,39 @@ class UndoDifferencesTest {
                 .as(mistake)
                 .isEqualTo("t|t");
     }
+
+    @Test
+    void privilegesCollationsAndComments_areCompared() {
+        db.run(
+                """
+                create role ann; create collation mine from "C";
+                create table t (k serial constraint c check (k > 0), v text collate mine);
+                create index i on t (k); grant all on t, t_k_seq to ann; grant select (v) on t to public;
+                comment on column t.v is 'x'; comment on index i is 'x'; comment on constraint c on t is 'x'
+                """);
+        db.run("drop table t; alter role ann rename to bob; alter collation mine rename to ours");
+        assertThat(db.notices("call ha.undrop_table('t')")).isEmpty();
+        var rewind = "call ha.rewind_table('t', " + db.now() + ")";
+        db.run(
+                """
+                revoke update on t, t_k_seq from bob; grant update (k) on t to public;
+                alter table t alter v type text collate "C.utf8"; comment on column t.v is 'y';
+                comment on index i is null; comment on constraint c on t is null
+                """);
+        assertThat(
+                        db.notices(rewind)
+                                .replaceAll("( of table public.t)? is not as it was|\"", "")
+                                .lines()
+                                .skip(1))
+                .containsExactlyInAnyOrder(
+                        "ACL",
+                        "ACL of sequence public.t_k_seq",
+                        "ACL of column k",
+                        "collation of column v",
+                        "comment of column v",
+                        "comment of index i",
+                        "comment of constraint c");
+        db.run("alter table t owner to bob");
+        assertThat(db.notices(rewind)).contains("owner of table public.t is not as it was");
+    }
 }

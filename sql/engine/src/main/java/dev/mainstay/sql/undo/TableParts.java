@@ -17,6 +17,7 @@ import dev.mainstay.sql.system.ObjectDependencies;
 import dev.mainstay.sql.system.function.ObjectDefinitions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -28,25 +29,31 @@ final class TableParts {
     /// @param label such as `policy "mine"`
     /// @param stored equal for two versions of a part only if the part has not changed
     /// @param definition a text without oids. It must be computed under the relation's catalog
+    /// @param details see [ObjectDetails]
     record Part(
             @Nullable ObjectAddress address,
             String label,
             Object stored,
-            Function<ObjectDefinitions, String> definition) {}
+            Function<ObjectDefinitions, String> definition,
+            Map<String, String> details) {}
 
     private final UndoContext context;
     private final CatalogView catalog;
     private final Relation table;
+    private final ObjectDetails details;
     private final List<Part> parts = new ArrayList<>();
 
-    private TableParts(UndoContext context, CatalogView catalog, Relation table) {
+    private TableParts(
+            UndoContext context, CatalogView catalog, Relation table, ObjectDetails details) {
         this.context = context;
         this.catalog = catalog;
         this.table = table;
+        this.details = details;
     }
 
-    static List<Part> of(UndoContext context, CatalogView catalog, Relation table) {
-        var found = new TableParts(context, catalog, table);
+    static List<Part> of(
+            UndoContext context, CatalogView catalog, Relation table, ObjectDetails details) {
+        var found = new TableParts(context, catalog, table, details);
         UndoContext.columns(table).forEach(found::addColumn);
         table.constraints().forEach(found::addConstraint);
         table.indexes().forEach(found::addIndex);
@@ -62,7 +69,13 @@ final class TableParts {
             String name,
             Object stored,
             Function<ObjectDefinitions, String> definition) {
-        parts.add(new Part(address, kind + " \"" + name + "\"", stored, definition));
+        parts.add(
+                new Part(
+                        address,
+                        kind + " \"" + name + "\"",
+                        stored,
+                        definition,
+                        details.of(address)));
     }
 
     private void addColumn(Column column) {
@@ -143,9 +156,8 @@ final class TableParts {
                 (security.isEnabled() ? "enabled" : "disabled")
                         + (security.isForced() ? " and forced" : ""));
         addProperty("replica identity", table.replicaIdentity().kind().name());
-        addProperty("owner", GrantScript.role(catalog, table.owner()));
         addProperty("persistence", table.isUnlogged() ? "UNLOGGED" : "LOGGED");
-        addProperty("comment", catalog.comment(BuiltInObjects.CLASS_RELATION, table.oid(), 0));
+        details.of(ObjectDependencies.relation(table.oid(), 0)).forEach(this::addProperty);
         table.options().forEach((name, value) -> addProperty("parameter " + name, value));
         var extension = catalog.extension(CatalogComparison.extensionOf(catalog, table));
         addProperty("extension membership", extension == null ? null : extension.name());
@@ -163,13 +175,14 @@ final class TableParts {
                                                             sql.catalog(),
                                                             requireNonNull(
                                                                     sql.catalog().relation(oid))))
-                                            .collect(Collectors.joining(", "))));
+                                            .collect(Collectors.joining(", ")),
+                            Map.of()));
         }
     }
 
     private void addProperty(String label, @Nullable String value) {
         if (value != null) {
-            parts.add(new Part(null, label, value, _ -> value));
+            parts.add(new Part(null, label, value, _ -> value, Map.of()));
         }
     }
 }

@@ -59,6 +59,14 @@ record UndoContext(Env env, StoredTables tables, Statements statements) {
         }
     }
 
+    /// Returns a past catalog with the owners and privileges of its own time, and not today's.
+    CatalogView withOwnPrivileges(CatalogView past) {
+        try (var state = PastState.open(transaction(), past.pastRevision())) {
+            return tables.pastCatalogs()
+                    .at(state.view(), state.revision(), PastCatalog.present(past));
+        }
+    }
+
     private static CatalogView withoutPath(CatalogView catalog) {
         return ((CatalogSnapshot) catalog).withSearchPath(List.of(BuiltInObjects.PG_CATALOG), 0);
     }
