@@ -109,4 +109,13 @@ class SlotsTest {
 
         assertThat(slots.limit(-1, 1)).containsExactly("s");
     }
+
+    @Test
+    void bytesThatAreNoText_areSpelledOut_withAWarning() {
+        ask("select pg_create_logical_replication_slot('s', 'test_decoding')");
+        ask("select pg_logical_emit_message(false, 'p', bytea '\\x61ff00c3a9c3')");
+        assertThat(ask("select data from pg_logical_slot_get_changes('s', null, null)"))
+                .endsWith("content:a\\xff\\x00é\\xc3");
+        assertThat(client.notices).singleElement().asString().contains("not valid UTF8");
+    }
 }

@@ -72,6 +72,19 @@ class ChangeRowsTest {
         assertThat(revisions(1)).containsExactly(8L);
     }
 
+    @Test
+    void theTimestampOfACorrectedClock_isDeletedWithItsRow() {
+        var batch = bytes.newBatch();
+        for (long commit = 2; commit <= 3; commit++) {
+            write(commit);
+            new CorrectedClock(1, 1, 2, commit).write(true, batch);
+        }
+        bytes.write(batch);
+        assertThat(deleteBelow(3, 100)).isEqualTo(3);
+        assertThat(CorrectedClock.read(bytes).timestampOf(2, bytes)).isEqualTo(2);
+        assertThat(CorrectedClock.read(bytes).timestampOf(3, bytes)).isEqualTo(1);
+    }
+
     private void write(long... revisions) {
         var batch = bytes.newBatch();
         var writer = new ChangeRows.Writer(revisions[0], batch);

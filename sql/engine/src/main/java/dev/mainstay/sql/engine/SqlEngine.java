@@ -1,6 +1,8 @@
 package dev.mainstay.sql.engine;
 
 import dev.mainstay.sql.access.AccessControl;
+import dev.mainstay.sql.access.BuiltInFunctionGrants;
+import dev.mainstay.sql.access.RestrictedOperators;
 import dev.mainstay.sql.analyze.Analyzer;
 import dev.mainstay.sql.analyze.AnalyzerContext;
 import dev.mainstay.sql.analyze.BoundParameters;
@@ -552,6 +554,8 @@ public final class SqlEngine implements Engine {
         var catalog = work.env().catalog();
         var policies = new PolicyRewrite(work.env());
         policies.apply(query);
+        RestrictedOperators.of(query, catalog)
+                .forEach(function -> BuiltInFunctionGrants.check(function, work.env()));
         AccessControl.check(
                 catalog, work.env().session().identity().currentRole(), policies.accesses());
         var accesses = new ArrayList<>(AccessControl.accesses(query, catalog));

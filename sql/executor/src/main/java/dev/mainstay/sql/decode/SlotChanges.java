@@ -4,16 +4,21 @@ import dev.mainstay.sql.change.SlotStore;
 import dev.mainstay.sql.change.StoredSlot;
 import dev.mainstay.sql.decode.plugin.MessageQueue;
 import dev.mainstay.sql.decode.plugin.PluginOption;
+import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.store.RowStore;
+import dev.mainstay.sql.function.Env;
+import dev.mainstay.sql.memory.NodeHeap;
 import dev.mainstay.sql.service.ReplicationSlots;
 import dev.mainstay.sql.type.Bytes;
+import dev.mainstay.sql.type.Encoding;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.Types;
 import dev.mainstay.statemachine.tuning.Thresholds;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -49,7 +54,7 @@ public final class SlotChanges {
             while (!decoder.isAtEnd()) {
                 source.env().checkCancelled();
                 for (var message : decoder.read(uptoLsn, request.uptoRows())) {
-                    rows.add(row(message, request.isBinary()));
+                    rows.add(row(message, request.isBinary(), source.env()));
                 }
             }
             if (!request.isPeek()) {
@@ -77,12 +82,36 @@ public final class SlotChanges {
         };
     }
 
-    private static @Nullable Object[] row(MessageQueue.Message message, boolean isBinary) {
+    private static @Nullable Object[] row(MessageQueue.Message message, boolean isBinary, Env env) {
         var data = message.bytes();
         return new @Nullable Object[] {
             message.lsn(),
             Integer.toUnsignedLong(message.xid()),
-            isBinary ? Bytes.wrap(data) : new String(data, StandardCharsets.UTF_8)
+            isBinary ? Bytes.wrap(data) : text(data, env)
         };
+    }
+
+    /// Spells out the bytes of a logical message that a text cannot hold. PostgreSQL returns them
+    /// unchecked, and an error would stop the slot's consumer for good.
+    private static String text(byte[] data, Env env) {
+        int end = Encoding.UTF8.decodableEnd(data, 0, data.length);
+        if (end == data.length) {
+            return Encoding.UTF8.decode(data);
+        }
+        env.sendNotice(
+                Notice.warning(
+                        SqlState.WARNING,
+                        "a logical message is not valid UTF8, so some of its bytes are shown as"
+                                + " \\xNN"));
+        // A byte can become four characters, in the builder and in the string.
+        NodeHeap.OF_PROCESS.need(data.length, 16);
+        var text = new StringBuilder(Encoding.UTF8.decode(data, 0, end));
+        while (end < data.length) {
+            text.append("\\x").append(HexFormat.of().toHexDigits(data[end]));
+            int from = end + 1;
+            end = Encoding.UTF8.decodableEnd(data, from, data.length);
+            text.append(Encoding.UTF8.decode(data, from, end - from));
+        }
+        return text.toString();
     }
 }

@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
 /// @param accesses the table accesses whose privileges are checked at each execution
 /// @param partitionLocks further locks that depend on the arguments, or null
 /// @param schemas the schemas that it names, on which the user needs USAGE
-/// @param routines the inlined functions, on which the user needs EXECUTE
+/// @param routines the inlined functions and those of restricted operators, on which the user needs
+///   EXECUTE
 /// @param dependencies says in which catalogs the plan is right
 /// @param policies decides for which roles the plan is right
 /// @param made when it was planned, by `System.nanoTime`

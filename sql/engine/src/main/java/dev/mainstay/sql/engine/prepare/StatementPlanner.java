@@ -1,6 +1,8 @@
 package dev.mainstay.sql.engine.prepare;
 
 import dev.mainstay.sql.access.AccessControl;
+import dev.mainstay.sql.access.BuiltInFunctionGrants;
+import dev.mainstay.sql.access.RestrictedOperators;
 import dev.mainstay.sql.analyze.Analyzer;
 import dev.mainstay.sql.analyze.AnalyzerContext;
 import dev.mainstay.sql.analyze.VariableResolver;
@@ -156,7 +158,7 @@ public final class StatementPlanner {
                             .and(StatementLocks.of(context.children, catalog)),
                     PartitionLocks.of(context.prunable, analysis),
                     List.copyOf(schemas),
-                    List.copyOf(inliner.routines()),
+                    functionsToCheck(query, inliner, catalog),
                     dependencies,
                     proof,
                     effects.isDiagnostic(),
@@ -176,6 +178,13 @@ public final class StatementPlanner {
                     policies.choices(),
                     dependencies);
         }
+    }
+
+    private static List<Integer> functionsToCheck(
+            Query query, SqlFunctionInliner inliner, CatalogView catalog) {
+        var functions = new ArrayList<>(inliner.routines());
+        functions.addAll(RestrictedOperators.of(query, catalog));
+        return List.copyOf(functions);
     }
 
     /// Judges a SELECT before its functions are inlined. Other statements are judged with their
@@ -343,6 +352,7 @@ public final class StatementPlanner {
 
     private static void check(Collection<Integer> schemas, Collection<Integer> routines, Env env) {
         for (int oid : routines) {
+            BuiltInFunctionGrants.check(oid, env);
             var routine = env.catalog().routine(oid);
             if (routine != null) {
                 AccessControl.checkExecute(
