@@ -109,7 +109,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The commit times of {{ $labels.job }} are {{ $value | humanizeDuration }} ahead of its clock"
-          description: "Until the clock has caught up, AS OF and restores need an LSN or a restore point for new commits."
+          description: "Until the clock has caught up, AS OF and restores may need an LSN or a restore point for new commits."
       - alert: MainstaySlowDisk
         expr: mainstay_log_sync_seconds{stat="p99"} > 0.1
         for: 5m

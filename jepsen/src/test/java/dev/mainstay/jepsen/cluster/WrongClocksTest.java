@@ -66,7 +66,7 @@ class WrongClocksTest {
     }
 
     @Test
-    void aSoleClockThatJumps_spoilsTimes_butNoBackup() throws Exception {
+    void aSoleClockThatJumps_spoilsTimesUntilItIsCorrected_andNoBackup() throws Exception {
         try (var cluster = MainstayCluster.startCalm(1)) {
             var clocks = NodeClocks.in(folder, 1);
             cluster.restartWith(0, clocks.environment(0));
@@ -82,11 +82,11 @@ class WrongClocksTest {
             awaitArchived(cluster);
             assertThat(countAt(cluster, 0, before)).isEqualTo(before.rows);
             assertThat(restore(before).succeeded()).isTrue();
-            for (var moment : List.of(during, after)) {
-                assertThatThrownBy(() -> countAt(cluster, 0, moment))
-                        .hasMessageContaining("clock has jumped");
-            }
-            assertThat(restore(after).err()).contains("clock has jumped");
+            assertThatThrownBy(() -> countAt(cluster, 0, during))
+                    .hasMessageContaining("clock has jumped");
+            assertThat(restore(during).err()).contains("clock has jumped");
+            assertThat(countAt(cluster, 0, after)).isEqualTo(after.rows);
+            assertThat(restore(after).succeeded()).isTrue();
         }
     }
 

@@ -77,7 +77,11 @@ final class ArchivePruner {
                             state.steadyMicros(),
                             settings.retention(),
                             settings.backupInterval());
-            var horizon = findOwnHorizon(timeline, start);
+            var horizon =
+                    findOwnHorizon(
+                            timeline,
+                            start,
+                            RetentionPeriod.startByCorrectedClock(listing, settings.retention()));
             if (horizon.isPresent()) {
                 findOldTimeline(timeline, settings, start);
                 findObsolete(timeline, listing, horizon.getAsLong());
@@ -102,14 +106,17 @@ final class ArchivePruner {
     /// Returns the time from which the cluster's own timeline must stay restorable; empty if a
     /// timeline that may continue it cannot be read. Only a promoted cluster continues a timeline,
     /// and a promotion keeps the cluster's id.
-    private static OptionalLong findOwnHorizon(ArchiveFolder timeline, long periodStart) {
+    ///
+    /// @param correctedStart cannot be compared with the times of other timelines
+    private static OptionalLong findOwnHorizon(
+            ArchiveFolder timeline, long periodStart, long correctedStart) {
         try {
             var sameId =
                     ArchiveFolder.all(timeline.files()).stream()
                             .filter(other -> other.clusterId() == timeline.clusterId())
                             .toList();
             if (sameId.size() <= 1) {
-                return OptionalLong.of(periodStart);
+                return OptionalLong.of(Math.max(periodStart, correctedStart));
             }
             var tree = TimelineTree.read(timeline.files(), sameId);
             return OptionalLong.of(

@@ -1,6 +1,7 @@
 package dev.mainstay.server.archive;
 
 import dev.mainstay.server.archive.folder.FolderListing;
+import dev.mainstay.statemachine.mvcc.CorrectedClock;
 import java.time.Duration;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -14,6 +15,10 @@ final class RetentionPeriod {
 
     /// What a running cluster may add to a gap by being slow.
     private static final Duration LATENESS = Duration.ofMinutes(1);
+
+    /// Even an idle leader writes entries while its clock is behind, so a longer gap is a stop or a
+    /// jump.
+    private static final long CORRECTED_GAP_MICROS_MAX = TimeUnit.HOURS.toMicros(1);
 
     private RetentionPeriod() {}
 
@@ -42,5 +47,23 @@ final class RetentionPeriod {
             reached = time;
         }
         return reached - left;
+    }
+
+    /// Returns the commit time since which the [CorrectedClock] has run for the retention, or
+    /// `Long.MIN_VALUE`. Commit times stand still meanwhile, so [#start] never reaches them.
+    static long startByCorrectedClock(FolderListing listing, Duration retention) {
+        long left = TimeUnit.MICROSECONDS.convert(retention);
+        long later = 0;
+        for (var segment : listing.segments().reversed()) {
+            if (CorrectedClock.isFarBehind(segment.untilMicros(), segment.end().micros())) {
+                long gap = later - segment.untilMicros();
+                left -= gap > 0 && gap <= CORRECTED_GAP_MICROS_MAX ? gap : 0;
+                later = segment.untilMicros();
+                if (left <= 0) {
+                    return segment.end().micros();
+                }
+            }
+        }
+        return Long.MIN_VALUE;
     }
 }

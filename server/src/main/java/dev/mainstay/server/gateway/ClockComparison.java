@@ -156,7 +156,7 @@ public final class ClockComparison implements EntryClock {
                         String.format(
                                 Locale.ROOT,
                                 "the clock is %.1f s behind the last commit time: AS OF and"
-                                        + " restores need an LSN for the commits until %s",
+                                        + " restores may need an LSN for the commits until %s",
                                 ahead / 1e6,
                                 ClockJumps.timeText(jump.expectedEnd())));
             }

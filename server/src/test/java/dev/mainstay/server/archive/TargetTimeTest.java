@@ -164,4 +164,31 @@ class TargetTimeTest implements RecoveryProgress {
         assertThat(RetentionPeriod.start(listing, now + 5 * SECOND, 0, Duration.ofSeconds(2), day))
                 .isEqualTo(now + 3 * SECOND);
     }
+
+    @Test
+    void aClockThatWasAYearAhead_namesStatesAgain_onceItIsCorrected() throws IOException {
+        long before = commit('b');
+        commit('-');
+        setError(9_000 * HOUR);
+        long during = commit('c');
+        setError(0);
+        long first = commit('d');
+        long second = commit('e');
+        commit('f');
+        assertThat(restore(before)).isEqualTo("ab");
+        assertRefused(during);
+        assertThat(restore(first)).isEqualTo("abcd");
+        assertThat(restore(second)).isEqualTo("abcde");
+        long kept = cluster.position().micros();
+        clock.addAndGet(HOUR / 2);
+        commit('-');
+        var listing = cluster.timeline().list();
+        assertThat(RetentionPeriod.startByCorrectedClock(listing, Duration.ofMinutes(30)))
+                .isEqualTo(kept);
+        assertThat(RetentionPeriod.startByCorrectedClock(listing, Duration.ofHours(1)))
+                .isNegative();
+        clock.set(first);
+        commit('-');
+        assertRefused(second);
+    }
 }

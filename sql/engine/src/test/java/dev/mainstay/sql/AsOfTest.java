@@ -76,6 +76,35 @@ class AsOfTest {
     }
 
     @Test
+    void afterTheClockWasAYearAhead_theTimesSinceItsCorrectionNameStates() {
+        var early = createRows();
+        run("insert into t values (4)");
+        replica.setClocks(Duration.ofDays(365), Duration.ZERO);
+        run("delete from t where k = 4");
+        var during = now();
+        replica.setClocks(Duration.ZERO, Duration.ZERO);
+        var lsn = ask("select ha.snapshot_lsn()");
+        run("delete from t where k = 1");
+        var corrected = now();
+        run("delete from t");
+        var read = "select count(*) from t for system_time as of ";
+        assertThat(ask("select count(*) from t" + early)).isEqualTo("3");
+        assertThat(ask(read + during)).contains("has jumped");
+        assertThat(ask(read + corrected)).isEqualTo("2");
+        assertThat(ask(read + now())).isEqualTo("0");
+        assertThat(ask(read + "now() + interval '1 h'")).startsWith("! ");
+        assertThat(ask("select max(committed_at) < now() from ha.changes('" + lsn + "')"))
+                .isEqualTo("t");
+        run("call ha.rewind_table('t', timestamptz " + corrected + ")");
+        assertThat(ask("select count(*) from t")).isEqualTo("2");
+        replica.setClocks(Duration.ofHours(-1), Duration.ZERO);
+        run("delete from t");
+        replica.setClocks(Duration.ZERO, Duration.ZERO);
+        run("insert into t values (1)");
+        assertThat(ask(read + corrected)).as("after a further jump").contains("has jumped");
+    }
+
+    @Test
     void onANodeWithAWrongClock_aTimeIsRefused_ifItMayBeFromThatClock() {
         createRows();
         replica.setClocks(Duration.ofSeconds(10), Duration.ofSeconds(-10));

@@ -34,9 +34,11 @@ import dev.mainstay.statemachine.command.Verdict.Started;
 import dev.mainstay.statemachine.command.Verdict.Voided;
 import dev.mainstay.statemachine.command.VerdictCodec;
 import dev.mainstay.statemachine.mvcc.ClockJumps;
+import dev.mainstay.statemachine.mvcc.CorrectedClock;
 import dev.mainstay.statemachine.mvcc.IntentOverlay;
 import dev.mainstay.statemachine.mvcc.IntentSet;
 import dev.mainstay.statemachine.mvcc.MetaRows;
+import dev.mainstay.statemachine.mvcc.Position;
 import dev.mainstay.statemachine.mvcc.StateMetadata;
 import dev.mainstay.statemachine.mvcc.StateReader;
 import dev.mainstay.statemachine.storage.ByteBatch;
@@ -143,6 +145,7 @@ public final class Transition {
             draft.endCommand();
         }
         outcomes.finish(draft.revision(), header.index, batch);
+        noteCorrectedClock(before.position(), header.leaderMicros, draft.revision(), batch);
         return new AppliedEntry(
                 Arrays.asList(results),
                 draft.revised(),
@@ -151,6 +154,17 @@ public final class Transition {
                 draft.changesDefinitions(),
                 draft.commitsIntents(),
                 draft.leaseChanges());
+    }
+
+    private void noteCorrectedClock(
+            Position before, long timestamp, long revision, ByteBatch batch) {
+        if (CorrectedClock.isFarBehind(timestamp, before.micros())) {
+            var known = CorrectedClock.read(rows);
+            var clock = known.after(before.micros(), timestamp);
+            if (!clock.equals(known)) {
+                clock.write(revision > before.revision(), batch);
+            }
+        }
     }
 
     /// Returns the indexes of the commands in the order of execution: that of the entry, except

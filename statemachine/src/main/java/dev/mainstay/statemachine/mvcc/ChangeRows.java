@@ -247,6 +247,8 @@ public final class ChangeRows {
         var start = rowWith(reader, done);
         byte @Nullable [] last = null;
         int deleted = 0;
+        long timestampsUntil = CorrectedClock.read(reader).lastCommit();
+        long lastMicros = 0;
         try (var rows =
                 reader.scan(ColumnFamily.CHANGES, start != null ? start : key(0, 0), null, false)) {
             while (rows.next()) {
@@ -255,13 +257,18 @@ public final class ChangeRows {
                 if (isContinuation(row) ? revision >= limit : revision > limit) {
                     return limit;
                 }
+                long micros = timestampsUntil == 0 ? 0 : open(rows.value()).int64();
                 if (last != null) {
                     if (deleted++ == max) {
                         return Math.min(limit, BigEndian.int64(last, 0));
                     }
                     batch.delete(ColumnFamily.CHANGES, last);
+                    if (lastMicros != micros && lastMicros <= timestampsUntil) {
+                        batch.delete(ColumnFamily.META, MetaRows.timestamp(lastMicros));
+                    }
                 }
                 last = row;
+                lastMicros = micros;
             }
             return limit;
         }

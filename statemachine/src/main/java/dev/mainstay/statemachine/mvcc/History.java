@@ -3,6 +3,9 @@ package dev.mainstay.statemachine.mvcc;
 import dev.mainstay.statemachine.storage.ByteCursor;
 import dev.mainstay.statemachine.storage.ByteReader;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.LongPredicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the committed transactions that one state still retains, by LSN. Valid until its
@@ -83,13 +86,63 @@ public final class History {
 
     /// Returns the newest revision committed at or before `micros`, but none below `lowest`.
     public long revisionAtTime(long micros, long lowest) {
+        return lastRevision(lowest, commit -> commit <= micros);
+    }
+
+    /// Returns the revision that was the newest when the [CorrectedClock] showed a time. Returns
+    /// nothing if that clock does not decide, or if the revision is no longer kept.
+    public OptionalLong revisionByCorrectedClock(long micros, long lowest) {
+        long newest = metadata.position().micros();
+        var clock = CorrectedClock.read(reader.rows());
+        if (!clock.includes(micros, newest)
+                || !CorrectedClock.wasSkipped(micros, newest, new KeptTimes())) {
+            return OptionalLong.empty();
+        }
+        LongPredicate isEarlier =
+                commit ->
+                        commit < clock.firstCommit()
+                                || clock.timestampOf(commit, reader.rows()) <= micros;
+        return isEarlier.test(microsOf(lowest))
+                ? OptionalLong.of(lastRevision(lowest, isEarlier))
+                : OptionalLong.empty();
+    }
+
+    /// Returns the time up to which this state has every commit, by the [CorrectedClock] while that
+    /// runs.
+    public long reachedMicros() {
+        var clock = CorrectedClock.read(reader.rows());
+        long newest = metadata.position().micros();
+        return clock.lastCommit() == newest ? clock.last() : newest;
+    }
+
+    /// Returns the time of a revision as users see it: that of the [CorrectedClock], or else the
+    /// commit time.
+    public long timestampOf(long revision) {
+        return CorrectedClock.read(reader.rows()).timestampOf(microsOf(revision), reader.rows());
+    }
+
+    /// Returns a function that gives a transaction the time of [#timestampOf].
+    public UnaryOperator<ChangeRows.ChangeSet> timestamps() {
+        var clock = CorrectedClock.read(reader.rows());
+        return commit ->
+                new ChangeRows.ChangeSet(
+                        commit.revision(),
+                        commit.lsn(),
+                        clock.timestampOf(commit.micros(), reader.rows()),
+                        commit.id(),
+                        commit.touched(),
+                        commit.hasIntents());
+    }
+
+    /// Returns the newest revision whose commit time passes a test, but none below `lowest`.
+    private long lastRevision(long lowest, LongPredicate isEarlier) {
         long low = lowest;
         long high = metadata.position().revision();
         // Invariant: the answer lies in [low, high].
         while (low < high) {
             long middle = low + (high - low + 1) / 2;
             var row = ChangeRows.start(reader.rows(), middle);
-            if (row != null && row.micros() > micros) {
+            if (row != null && !isEarlier.test(row.micros())) {
                 high = Math.max(low, Math.min(middle, row.revision()) - 1);
             } else {
                 low = middle;

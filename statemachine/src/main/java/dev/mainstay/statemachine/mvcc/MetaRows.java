@@ -13,6 +13,8 @@ public final class MetaRows {
     private static final byte MEGABYTE = 'm';
     private static final byte COLLECTED_INTENTS = 'g';
     private static final byte CLOCK_JUMPS = 'j';
+    private static final byte CORRECTED_CLOCK = 'k';
+    private static final byte TIMESTAMP = 't';
 
     private MetaRows() {}
 
@@ -31,6 +33,16 @@ public final class MetaRows {
         return new byte[] {CLOCK_JUMPS};
     }
 
+    /// Returns the key of the [CorrectedClock].
+    static byte[] correctedClock() {
+        return new byte[] {CORRECTED_CLOCK};
+    }
+
+    /// Returns the key of the time that the [CorrectedClock] showed at a commit.
+    static byte[] timestamp(long commitMicros) {
+        return numbered(TIMESTAMP, commitMicros);
+    }
+
     public static byte[] setting(String name) {
         var bytes = name.getBytes(StandardCharsets.UTF_8);
         var row = new byte[bytes.length + 1];
@@ -44,8 +56,12 @@ public final class MetaRows {
     }
 
     public static byte[] megabyte(long number) {
+        return numbered(MEGABYTE, number);
+    }
+
+    private static byte[] numbered(byte kind, long number) {
         var row = new byte[9];
-        row[0] = MEGABYTE;
+        row[0] = kind;
         BigEndian.int64(row, 1, number);
         return row;
     }

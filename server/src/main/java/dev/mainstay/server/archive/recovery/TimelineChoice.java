@@ -37,8 +37,29 @@ record TimelineChoice(
         return switch (target.kind()) {
             case NEWEST -> newest();
             case NAME -> named(target);
-            case TIME, LSN, INDEX -> at(target);
+            case TIME -> atTime(target);
+            case LSN, INDEX -> at(target);
         };
+    }
+
+    private Chosen atTime(RecoveryTarget target) throws IOException {
+        var running =
+                candidates.stream()
+                        .filter(one ->
+                                one.untilMicros() >= target.value() || one.hasClockGoneBack())
+                        .toList();
+        if (running.size() == 1) {
+            var index = new CorrectedTimeTarget(running.getFirst(), target.value()).findIndex();
+            if (index.isPresent()) {
+                progress.say(
+                        "the commit times are ahead of the clock: takes the state at which the"
+                                + " clock showed "
+                                + target);
+                return new TimelineChoice(tree, running, progress)
+                        .at(RecoveryTarget.ofIndex(index.getAsLong()));
+            }
+        }
+        return at(target);
     }
 
     private Chosen newest() throws IOException {

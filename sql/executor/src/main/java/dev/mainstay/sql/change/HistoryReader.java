@@ -119,12 +119,14 @@ public final class HistoryReader {
         if (!isKnownKept) {
             checkKept(view);
         }
+        var timed = view.history().timestamps();
         room = BATCH_BYTES;
         try (var changes =
                 isKnownKept ? view.history().from(revision + 1) : view.history().after(lsn)) {
             var part = changes.nextPart();
             while (part != null) {
-                var visitor = open != null ? open : room > 0 ? visitors.apply(part) : null;
+                var visitor =
+                        open != null ? open : room > 0 ? visitors.apply(timed.apply(part)) : null;
                 open = visitor;
                 if (visitor == null) {
                     return false;
@@ -133,7 +135,7 @@ public final class HistoryReader {
                 for (long passed = 0;
                         part != null && part.revision() == first.revision();
                         part = changes.nextPart()) {
-                    if (!takePart(visitor, view, part, passed)) {
+                    if (!takePart(visitor, view, timed.apply(part), passed)) {
                         return false;
                     }
                     passed += part.touched().size();

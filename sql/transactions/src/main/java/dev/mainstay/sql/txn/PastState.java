@@ -33,7 +33,7 @@ public final class PastState implements AutoCloseable {
     /// until this node has every commit up to the point.
     public static long revisionAt(PointInTime point, ReplicatedStore store, int database) {
         try (var view = store.open()) {
-            if (point.isReachedBy(view.position())) {
+            if (point.isReachedBy(view)) {
                 return point.revision(view, store, database);
             }
         }

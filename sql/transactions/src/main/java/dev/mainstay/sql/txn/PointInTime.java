@@ -8,7 +8,6 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.statemachine.mvcc.ClockJumps;
 import dev.mainstay.statemachine.mvcc.HistoryHorizon;
-import dev.mainstay.statemachine.mvcc.Position;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.support.LsnText;
 
@@ -19,10 +18,10 @@ import dev.mainstay.support.LsnText;
 public record PointInTime(boolean isLsn, long value, String text) {
 
     /// Returns whether a state has every commit up to this point.
-    boolean isReachedBy(Position position) {
+    boolean isReachedBy(ReadView view) {
         return isLsn
-                ? Long.compareUnsigned(value, position.lsn()) <= 0
-                : value <= position.micros();
+                ? Long.compareUnsigned(value, view.position().lsn()) <= 0
+                : value <= view.history().reachedMicros();
     }
 
     /// Returns the revision that was the newest at this point. Throws 22023 for the future, 72000
@@ -34,7 +33,12 @@ public record PointInTime(boolean isLsn, long value, String text) {
         var history = view.history();
         long horizon = Math.max(1, HistoryHorizon.of(view, database));
         long revision = keptRevision(view, store);
-        if (revision < horizon || value < (isLsn ? history.begin() : history.microsOf(horizon))) {
+        boolean isBefore =
+                isLsn
+                        ? value < history.begin()
+                        : value < history.microsOf(horizon)
+                                && history.revisionByCorrectedClock(value, horizon).isEmpty();
+        if (revision < horizon || isBefore) {
             throw tooOld(text, view, database);
         }
         return revision;
@@ -43,7 +47,7 @@ public record PointInTime(boolean isLsn, long value, String text) {
     /// Like [#revision], but returns the history floor for an earlier point.
     public long keptRevision(ReadView view, ReplicatedStore store) {
         long now = store.clusterMicros();
-        if (!isReachedBy(view.position()) && (isLsn || value > now)) {
+        if (isLsn ? !isReachedBy(view) : value > Math.max(now, view.position().micros())) {
             throw SqlErrors.invalidParameter(
                     "cannot read as of " + text + ", which is in the future");
         }
@@ -52,6 +56,14 @@ public record PointInTime(boolean isLsn, long value, String text) {
             return history.revisionAt(Math.max(value, history.begin()));
         }
         long lowest = Math.max(1, view.historyFloor());
+        // A time that was taken from now() on this node means another moment of the cluster's.
+        long skew = store.clockSkewMicros();
+        if (value <= now && Math.abs(skew) <= ClockJumps.TOLERANCE_MICROS) {
+            var corrected = history.revisionByCorrectedClock(value, lowest);
+            if (corrected.isPresent()) {
+                return corrected.getAsLong();
+            }
+        }
         var unreliable = history.unreliableAt(value, now);
         if (unreliable != null) {
             long before = history.lsnOf(history.revisionAtTime(unreliable.from(), lowest));
@@ -67,8 +79,6 @@ public record PointInTime(boolean isLsn, long value, String text) {
                                     .formatted(LsnText.of(before)));
         }
         long revision = history.revisionAtTime(value, lowest);
-        // A time that was taken from now() on this node means another moment of the cluster's.
-        long skew = store.clockSkewMicros();
         if (Math.abs(skew) > ClockJumps.TOLERANCE_MICROS
                 && value <= now + skew
                 && value >= history.microsOf(lowest) + skew
@@ -98,7 +108,7 @@ public record PointInTime(boolean isLsn, long value, String text) {
         return new SqlException(
                         SqlState.SNAPSHOT_TOO_OLD,
                         "cannot %s, because the history begins at %s"
-                                .formatted(action, timeText(view.history().microsOf(horizon))))
+                                .formatted(action, timeText(view.history().timestampOf(horizon))))
                 .withHint(cause + " An older state needs a restore.");
     }
 }
