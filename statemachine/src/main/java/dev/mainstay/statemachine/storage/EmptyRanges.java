@@ -5,6 +5,9 @@ import static dev.mainstay.statemachine.storage.RowCache.isBefore;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +27,12 @@ final class EmptyRanges {
     /// The `since` of a claim, which no snapshot reaches.
     private static final long UNPROVEN = Long.MAX_VALUE;
 
-    private static final int GAPS_MAX = 256;
+    /// The heap for all gaps. Each queue in a table needs a gap or two, and this is enough for
+    /// 40,000.
+    private static final long BYTES_MAX = 8 << 20;
+
+    /// The heap that a gap takes beside its keys.
+    private static final int GAP_BYTES = 160;
 
     /// The newest gaps stay apart from their neighbours. A merged gap has the newer `since`, and
     /// would be useless for the statements that are running.
@@ -37,14 +45,19 @@ final class EmptyRanges {
 
     final ReentrantLock writeLock = new ReentrantLock();
 
-    /// Sorted, disjoint and never changed. Volatile: replaced under [#writeLock].
-    private volatile List<Gap> gaps = List.of();
+    /// The disjoint gaps by their first keys. Changed under [#writeLock]. A reader may miss a gap
+    /// that is being replaced.
+    private final ConcurrentSkipListMap<byte[], Gap> gaps =
+            new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
 
-    /// Guarded by [#writeLock].
+    /// The same gaps by their claims. Guarded by [#writeLock], as are the next fields.
+    private final TreeMap<Long, List<Gap>> byClaim = new TreeMap<>();
+
     private long claims;
+    private long bytes;
 
     /// The keys `from <= key < to`.
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    @SuppressWarnings("ArrayRecordComponent") // compared only by identity
     record Range(byte[] from, byte[] to) {
         boolean isEmpty() {
             return !isBefore(from, to);
@@ -57,10 +70,8 @@ final class EmptyRanges {
     /// @param claim the number of the claim that found the gap
     /// @param splits how often a new key has split the gap, or [#FOLLOWS_PUT]
     private record Gap(Range range, long since, long claim, int splits) {
-        void addTo(List<Gap> list, byte[] from, byte[] to, int newSplits) {
-            if (isBefore(from, to)) {
-                list.add(new Gap(new Range(from, to), since, claim, newSplits));
-            }
+        long bytes() {
+            return (long) GAP_BYTES + range.from.length + range.to.length;
         }
     }
 
@@ -68,34 +79,34 @@ final class EmptyRanges {
         return Arrays.copyOf(key, key.length + 1);
     }
 
-    /// Returns the position of the first gap that ends after the key.
-    private static int search(List<Gap> list, byte[] key) {
-        int low = 0;
-        for (int high = list.size(); low < high; ) {
-            int middle = (low + high) >>> 1;
-            if (isBefore(key, list.get(middle).range.to)) {
-                high = middle;
-            } else {
-                low = middle + 1;
-            }
+    /// Returns the first gap that ends after the key.
+    private @Nullable Gap endingAfter(byte[] key) {
+        var entry = gaps.floorEntry(key);
+        if (entry == null || !isBefore(key, entry.getValue().range.to)) {
+            entry = gaps.higherEntry(key);
         }
-        return low;
+        return entry == null ? null : entry.getValue();
+    }
+
+    /// Returns the last gap that begins before the key.
+    private @Nullable Gap beginningBefore(byte[] key) {
+        var entry = gaps.lowerEntry(key);
+        return entry == null ? null : entry.getValue();
     }
 
     /// Returns the first part of a range, in scan order, that may have rows in the snapshot with
     /// this sequence number. The result is empty if no such part is left.
     Range firstPart(Range range, boolean descending, long sequence) {
-        var list = gaps;
         var from = range.from;
         var to = range.to;
-        int step = descending ? -1 : 1;
-        int at = descending ? Math.min(search(list, to), list.size() - 1) : search(list, from);
-        for (; at >= 0 && at < list.size() && isBefore(from, to); at += step) {
-            var gap = list.get(at).range;
+        for (var next = descending ? beginningBefore(to) : endingAfter(from);
+                next != null && isBefore(from, to);
+                next = descending ? beginningBefore(next.range.from) : endingAfter(next.range.to)) {
+            var gap = next.range;
             if (descending ? !isBefore(from, gap.to) : !isBefore(gap.from, to)) {
                 break;
             }
-            if (list.get(at).since > sequence || !isBefore(gap.from, to)) {
+            if (next.since > sequence) {
                 continue;
             }
             if (descending ? isBefore(gap.to, to) : isBefore(from, gap.from)) {
@@ -116,9 +127,8 @@ final class EmptyRanges {
             if (part.isEmpty()) {
                 return null;
             }
-            var list = new ArrayList<>(gaps);
-            list.add(search(list, part.from), new Gap(part, UNPROVEN, ++claims, 0));
-            gaps = list;
+            add(new Gap(part, UNPROVEN, ++claims, 0));
+            merge(claims - UNMERGED);
             return new Claim(part, claims);
         } finally {
             writeLock.unlock();
@@ -131,39 +141,71 @@ final class EmptyRanges {
     void resolve(Claim claim, @Nullable Range empty, long since) {
         writeLock.lock();
         try {
-            var list = new ArrayList<Gap>(gaps.size());
-            for (var gap : gaps) {
-                if (gap.claim != claim.number) {
-                    addMerging(list, gap);
-                } else if (empty != null) {
+            for (var gap : gapsOf(claim.number)) {
+                remove(gap);
+                if (empty != null) {
                     var from = isBefore(gap.range.from, empty.from) ? empty.from : gap.range.from;
                     var to = isBefore(gap.range.to, empty.to) ? gap.range.to : empty.to;
-                    new Gap(gap.range, since, gap.claim, 0).addTo(list, from, to, 0);
+                    add(new Gap(new Range(from, to), since, gap.claim, 0));
                 }
             }
-            while (list.size() > GAPS_MAX) {
-                long oldest = list.stream().mapToLong(Gap::claim).min().orElseThrow();
-                list.removeIf(gap -> gap.claim == oldest);
+            merge(claim.number);
+            while (bytes > BYTES_MAX) {
+                gapsOf(byClaim.firstKey()).forEach(this::remove);
             }
-            gaps = list;
         } finally {
             writeLock.unlock();
         }
     }
 
-    private void addMerging(List<Gap> list, Gap gap) {
-        var last = list.isEmpty() ? null : list.getLast();
-        if (last == null
-                || !isOld(last)
-                || !isOld(gap)
-                || isBefore(last.range.to, gap.range.from)) {
-            list.add(gap);
-            return;
+    private List<Gap> gapsOf(long claim) {
+        return List.copyOf(byClaim.getOrDefault(claim, List.of()));
+    }
+
+    private void add(Gap gap) {
+        if (!gap.range.isEmpty()) {
+            gaps.put(gap.range.from, gap);
+            byClaim.computeIfAbsent(gap.claim, _ -> new ArrayList<>(1)).add(gap);
+            bytes += gap.bytes();
         }
-        var both = new Range(last.range.from, gap.range.to);
-        list.set(
-                list.size() - 1,
-                new Gap(both, Math.max(last.since, gap.since), Math.max(last.claim, gap.claim), 0));
+    }
+
+    private void remove(Gap gap) {
+        gaps.remove(gap.range.from);
+        var siblings = Objects.requireNonNull(byClaim.get(gap.claim));
+        siblings.remove(gap);
+        if (siblings.isEmpty()) {
+            byClaim.remove(gap.claim);
+        }
+        bytes -= gap.bytes();
+    }
+
+    /// Merges the gaps of a claim with the neighbours that they touch, if both are old.
+    private void merge(long claim) {
+        for (var gap : gapsOf(claim)) {
+            mergeAt(gap.range.from);
+            mergeAt(gap.range.to);
+        }
+    }
+
+    private void mergeAt(byte[] key) {
+        var left = beginningBefore(key);
+        var right = gaps.get(key);
+        if (left != null
+                && right != null
+                && isOld(left)
+                && isOld(right)
+                && Arrays.equals(left.range.to, key)) {
+            remove(left);
+            remove(right);
+            var both = new Range(left.range.from, right.range.to);
+            add(
+                    new Gap(
+                            both,
+                            Math.max(left.since, right.since),
+                            Math.max(left.claim, right.claim),
+                            0));
+        }
     }
 
     private boolean isOld(Gap gap) {
@@ -175,23 +217,26 @@ final class EmptyRanges {
     /// Both sides of a cut may hold tombstones, so both stay. But a range that is filled again must
     /// not fall into a gap for each row, so repeated cuts keep only one side.
     void cut(byte[] first, byte[] last) {
-        var old = gaps;
-        int at = search(old, first);
-        if (at == old.size() || isBefore(last, old.get(at).range.from)) {
-            return;
-        }
-        var list = new ArrayList<Gap>(old.size() + 1);
-        list.addAll(old.subList(0, at));
-        for (; at < old.size() && !isBefore(last, old.get(at).range.from); at++) {
-            var gap = old.get(at);
+        for (var gap = endingAfter(first);
+                gap != null && !isBefore(last, gap.range.from);
+                gap = endingAfter(first)) {
+            remove(gap);
             if (gap.splits != FOLLOWS_PUT) {
-                gap.addTo(list, gap.range.from, first, gap.splits + 1);
+                add(
+                        new Gap(
+                                new Range(gap.range.from, first),
+                                gap.since,
+                                gap.claim,
+                                gap.splits + 1));
             }
             if (gap.splits < SPLITS_MAX) {
-                gap.addTo(list, successor(last), gap.range.to, FOLLOWS_PUT);
+                add(
+                        new Gap(
+                                new Range(successor(last), gap.range.to),
+                                gap.since,
+                                gap.claim,
+                                FOLLOWS_PUT));
             }
         }
-        list.addAll(old.subList(at, old.size()));
-        gaps = list;
     }
 }

@@ -204,4 +204,31 @@ final class EmptyRangesTest {
 
         Await.until(() -> store.gauges().getOrDefault("bytes_on_disk", 0L) > 0);
     }
+
+    @Test
+    void manyQueues_allKeepTheirGaps() {
+        int queues = 600;
+        for (int queue = 0; queue < queues; queue++) {
+            write(100 * queue, 100 * queue + 80, false);
+            write(100 * queue + 80, 100 * queue + 81, true);
+        }
+        Runnable poll =
+                () -> {
+                    for (int queue = 0; queue < queues; queue++) {
+                        try (var snapshot = store.openSnapshot()) {
+                            assertThat(
+                                            Bytes.keys(
+                                                    snapshot,
+                                                    CURRENT,
+                                                    key(100 * queue),
+                                                    key(100 * queue + 99),
+                                                    false))
+                                    .containsExactly(key(100 * queue + 80));
+                        }
+                    }
+                };
+        poll.run();
+
+        assertThat(tombstonesOf(poll)).isLessThan(40L * queues);
+    }
 }
