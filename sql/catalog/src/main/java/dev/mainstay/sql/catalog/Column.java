@@ -37,6 +37,9 @@ public record Column(
         boolean bindsPartitions)
         implements ColumnBuilder.With {
 
+    /// The type modifier of a [#cleared] column, which no type has.
+    private static final int CLEARED = -2;
+
     /// Returns a new column that may be null, and has no default and no collation.
     public static Column of(int number, String name, int type) {
         return new Column(
@@ -70,5 +73,17 @@ public record Column(
 
     public Column withoutNotNull() {
         return withIsNotNull(false).withNotNull(NotNull.PLAIN);
+    }
+
+    /// Returns whether the column is dropped, and rows may still hold its values.
+    public boolean wastesSpace() {
+        return isDropped && typmod != CLEARED;
+    }
+
+    /// Returns a dropped column as VACUUM FULL leaves it. The new type modifier tells
+    /// [NewestCatalog#isRewritten] that the table was not truncated. The type stays, because a row
+    /// that moves in from another partition may still have a value.
+    public Column cleared() {
+        return withTypmod(CLEARED);
     }
 }

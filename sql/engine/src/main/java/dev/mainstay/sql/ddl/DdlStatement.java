@@ -407,6 +407,14 @@ public final class DdlStatement {
         checkUnused(table, command, isRead);
     }
 
+    /// Returns whether the session has no cursor, running write or pending trigger on a table.
+    public boolean isUnused(Relation table) {
+        var transaction = context.transaction();
+        return !backend().hasCursorOn(table.oid())
+                && !transaction.tables().isBeingWritten(table.oid())
+                && !transaction.deferred().isPendingFor(table.oid());
+    }
+
     /// Like [#checkUnused], for a change that leaves the rows and indexes to a query that reads
     /// them.
     public void checkNotWritten(Relation table, String command) {

@@ -1,9 +1,12 @@
 package dev.mainstay.sql.ddl;
 
+import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.change.StorageChange;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.table.scan.OwnRewrites;
+import dev.mainstay.sql.type.Oids;
+import java.util.HashMap;
 import java.util.Map;
 
 /// Rewrites a table under new storage numbers, because the encoding or the order of its rows
@@ -27,7 +30,29 @@ public final class TableRebuild {
     /// every isolation level.
     public Relation runAsInPostgres(
             Relation before, RelationDraft draft, Map<Integer, Expr> values) {
-        var after = renumbered(draft);
+        return rewrite(before, renumbered(draft), values);
+    }
+
+    /// Rewrites a table without the values of its dropped columns.
+    public void clearDroppedColumns(Relation before) {
+        var draft = new RelationDraft(before);
+        var nulls = new HashMap<Integer, Expr>();
+        for (var column : before.columns()) {
+            if (column.wastesSpace()) {
+                draft.change(column, Column::cleared);
+                nulls.put(column.number(), new Expr.Const(Oids.BYTEA, -1, null, 0));
+            }
+        }
+        draft.storage = ddl.newOid();
+        // The rows may violate an invalid index, which therefore stays empty until REINDEX.
+        draft.indexes.replaceAll(index ->
+                index.isValid() || index.awaitsReindex() || before.constraintOf(index) != null
+                        ? IndexStorage.renumbered(index, ddl)
+                        : index.withStorage(ddl.newOid()).withIsReady(false));
+        OwnRewrites.note(before, rewrite(before, draft.build(), nulls), ddl.context.transaction());
+    }
+
+    private Relation rewrite(Relation before, Relation after, Map<Integer, Expr> values) {
         ddl.put(after);
         ddl.rewrite().rewrite(ddl.rewriteContext(), before, after, values);
         record(before, after, StorageChange.Cause.REWRITE, after.storage());

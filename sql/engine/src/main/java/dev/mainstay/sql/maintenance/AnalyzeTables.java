@@ -100,8 +100,9 @@ public final class AnalyzeTables {
         tables.retainAll(locked);
     }
 
-    /// @param find resolves a relation's name Returns the tables whose indexes VACUUM FULL still
-    ///   has to rebuild.
+    /// Returns the tables whose rows or indexes VACUUM FULL still has to rebuild.
+    ///
+    /// @param find resolves a relation's name
     public List<Relation> run(VacuumStmt statement, Function<VacuumRelation, Relation> find) {
         boolean isWanted = !statement.isVacuumcmd() || VacuumOptions.isOn(statement, "analyze");
         var what = statement.isVacuumcmd() ? "vacuum" : "analyze";
@@ -149,7 +150,12 @@ public final class AnalyzeTables {
         }
         return tables.stream()
                 .filter(table -> VacuumOptions.isOn(statement, "full"))
-                .filter(table -> table.indexes().stream().anyMatch(Index::isComputed))
+                .filter(table ->
+                        table.indexes().stream().anyMatch(Index::isComputed)
+                                || table.columns().stream().anyMatch(Column::wastesSpace))
+                .filter(table ->
+                        table.session() == 0
+                                || work.env().catalog().searchPath().contains(table.namespace()))
                 .toList();
     }
 

@@ -146,7 +146,7 @@ final class AttributeTable {
                 column.type(),
                 column.number(),
                 column.dimensions(),
-                column.typmod(),
+                Math.max(-1, column.typmod()),
                 column.settings());
         var missing = column.isDropped() ? null : column.missing();
         var identity =

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.ddl.index;
 
+import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.KeyVersions;
 import dev.mainstay.sql.catalog.Relation;
@@ -42,7 +43,8 @@ public final class Reindex {
     }
 
     /// Does what CLUSTER and VACUUM FULL leave to do, since the store orders and compacts the rows
-    /// itself: rebuilds the indexes whose expressions may give other results by now.
+    /// itself: removes the values of dropped columns, and rebuilds the indexes whose expressions
+    /// may give other results by now.
     ///
     /// @param clustered the name of the index that CLUSTER marks, or null
     public void compact(int oid, @Nullable String clustered) {
@@ -58,6 +60,13 @@ public final class Reindex {
                 table = draft.build();
                 ddl.put(table);
             }
+        }
+        if (table.columns().stream().anyMatch(Column::wastesSpace) && ddl.isUnused(table)) {
+            var before = table;
+
+            ddl.identity()
+                    .runRestricted(before, () -> new TableRebuild(ddl).clearDroppedColumns(before));
+            return;
         }
         run(
                 table,
