@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class MemoryByteStore implements ByteStore {
 
     private final AtomicLong snapshots = new AtomicLong();
+    private final AtomicLong reads = new AtomicLong();
 
     /// Volatile: readers on other threads see whole batches, in order.
     private volatile MemoryState newest;
@@ -39,6 +40,11 @@ public final class MemoryByteStore implements ByteStore {
         return new MemoryByteStore(MemoryImage.read(directory));
     }
 
+    /// Returns the number of reads by key and of steps of cursors so far.
+    public long reads() {
+        return reads.get();
+    }
+
     /// The store that a crash of the process at this moment would leave; this one is unchanged.
     public MemoryByteStore crash() {
         return new MemoryByteStore(flushed);
@@ -46,6 +52,7 @@ public final class MemoryByteStore implements ByteStore {
 
     @Override
     public byte @Nullable [] get(ColumnFamily family, byte[] key) {
+        reads.incrementAndGet();
         return current().get(family, key);
     }
 
@@ -153,6 +160,7 @@ public final class MemoryByteStore implements ByteStore {
         @Override
         public byte @Nullable [] get(ColumnFamily family, byte[] key) {
             checkSnapshotOpen();
+            reads.incrementAndGet();
             return state.get(family, key);
         }
 
@@ -178,7 +186,7 @@ public final class MemoryByteStore implements ByteStore {
         }
     }
 
-    private static final class Cursor implements ByteCursor {
+    private final class Cursor implements ByteCursor {
 
         private final SortedBytes.Walk walk;
         private SortedBytes.@Nullable Node entry;
@@ -193,6 +201,7 @@ public final class MemoryByteStore implements ByteStore {
             if (isCursorClosed) {
                 throw new IllegalStateException("the cursor is closed");
             }
+            reads.incrementAndGet();
             entry = walk.next();
             return entry != null;
         }

@@ -153,7 +153,7 @@ public final class CollatedFunctions {
     }
 
     private static PgArray retyped(PgArray array, PgType element) {
-        return new PgArray(element, array.lengths(), array.lowerBounds(), array.elements());
+        return array.withElementType(element);
     }
 
     /// Adds the searches for parts of a text. Most refuse a nondeterministic collation.

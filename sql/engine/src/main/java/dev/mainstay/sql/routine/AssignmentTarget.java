@@ -14,10 +14,20 @@ import dev.mainstay.sql.type.NamedTypes;
 import dev.mainstay.sql.type.PgRecord;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The target of an assignment: a variable, a field of a variable, or a nested field or element.
 final class AssignmentTarget {
+
+    /// Computes the new value of the variable or field that holds a nested target. The other
+    /// components are what its analysis has relied on.
+    record CompiledStore(
+            Evaluator evaluator,
+            Expr container,
+            long epoch,
+            List<Integer> path,
+            Map<Integer, NamedTypes> shapes) {}
 
     private final String text;
     private final VariableScope names;
@@ -113,7 +123,8 @@ final class AssignmentTarget {
     /// Assigns a value of type `type`, and coerces it to the target's type.
     void set(Frame frame, @Nullable Object value, int type) {
         if (!steps.isEmpty()) {
-            store(frame, new Expr.Const(type, -1, value, 0));
+            var seen = new RecordShapes(names, frame.values, false);
+            store(frame, compile(frame, seen, new Expr.Const(type, -1, value, 0)));
         } else if (field != null) {
             setField(frame, field, value, type);
         } else if (!slot.isRecord()) {
@@ -179,33 +190,58 @@ final class AssignmentTarget {
 
     /// Assigns the value of an expression to an element or a nested field of the variable.
     void store(Frame frame, RoutineExpression formula) {
-        var plain = formula.plain();
-        var seen = new RecordShapes(names, frame.values, false);
-        var simple = plain == null ? null : frame.analyzer(seen).analyzeUncoerced(plain);
-        if (simple != null) {
-            store(frame, simple);
+        var compiled = frame.stores.get(this);
+        if (compiled == null || !isCurrent(frame, compiled)) {
+            var plain = formula.plain();
+            var seen = new RecordShapes(names, frame.values, false);
+            var simple = plain == null ? null : frame.analyzer(seen).analyzeUncoerced(plain);
+            if (simple == null) {
+                var value = formula.value(frame);
+                set(frame, value, formula.type());
+                return;
+            }
+            compiled = compile(frame, seen, simple);
+            frame.stores.put(this, compiled);
+        }
+        store(frame, compiled);
+    }
+
+    private void store(Frame frame, CompiledStore compiled) {
+        var value = compiled.evaluator.value(Evaluator.NO_ROW, Evaluator.NO_ROW);
+        if (field == null) {
+            frame.set(slot, value);
         } else {
-            var value = formula.value(frame);
-            store(frame, new Expr.Const(formula.type(), -1, value, 0));
+            setField(frame, field, value, compiled.container.type());
         }
     }
 
-    private void store(Frame frame, Expr value) {
-        var seen = new RecordShapes(names, frame.values, false);
-        Expr container = new Expr.Param(slot.number(), false, slot.type(), slot.typmod(), 0);
+    private boolean isCurrent(Frame frame, CompiledStore compiled) {
+        var catalog = frame.catalog();
+        return compiled.epoch == catalog.epoch()
+                && compiled.path.equals(catalog.searchPath())
+                && RecordShapes.stillMatch(compiled.shapes, frame.values)
+                && (field == null || compiled.container.equals(container(frame)));
+    }
+
+    private CompiledStore compile(Frame frame, RecordShapes seen, Expr value) {
+        var container = container(frame);
+        var whole = frame.analyzer(seen).store(container, text, steps, value);
+        var catalog = frame.catalog();
+        return new CompiledStore(
+                RoutineExpression.compile(whole, frame),
+                container,
+                catalog.epoch(),
+                catalog.searchPath(),
+                seen.used());
+    }
+
+    private Expr container(Frame frame) {
+        var variable = new Expr.Param(slot.number(), false, slot.type(), slot.typmod(), 0);
         if (field == null) {
-            frame.set(slot, stored(frame, seen, container, value));
-            return;
+            return variable;
         }
         var row = row(frame);
         int at = fieldIndex(row, field);
-        int type = row.types().get(at).oid();
-        container = new Expr.Field(container, at + 1, type, -1, 0);
-        setField(frame, field, stored(frame, seen, container, value), type);
-    }
-
-    private @Nullable Object stored(Frame frame, RecordShapes seen, Expr container, Expr value) {
-        var whole = frame.analyzer(seen).store(container, text, steps, value);
-        return frame.compile(whole).value(Evaluator.NO_ROW, Evaluator.NO_ROW);
+        return new Expr.Field(variable, at + 1, row.types().get(at).oid(), -1, 0);
     }
 }

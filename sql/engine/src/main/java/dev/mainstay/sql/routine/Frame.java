@@ -33,6 +33,9 @@ final class Frame implements AutoCloseable, CallStack.Entry {
     /// The analysis from which each of the `evaluators` was compiled.
     final @Nullable Expr[] analyses;
 
+    /// The assignments to elements and nested fields that have run in this frame.
+    final Map<AssignmentTarget, AssignmentTarget.CompiledStore> stores = new HashMap<>();
+
     /// The label of the EXIT or CONTINUE in progress.
     @Nullable String label;
 

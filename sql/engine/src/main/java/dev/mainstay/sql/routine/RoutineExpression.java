@@ -180,7 +180,7 @@ final class RoutineExpression {
         return evaluator.value(Evaluator.NO_ROW, Evaluator.NO_ROW);
     }
 
-    private static Evaluator compile(Expr known, Frame frame) {
+    static Evaluator compile(Expr known, Frame frame) {
         var evaluator = frame.compile(known);
         if (!callsStableFunction(known, frame.catalog())) {
             return evaluator;

@@ -131,8 +131,12 @@ public final class MemoryReplica implements ReplicatedStore {
     private volatile Duration timeout = Duration.ofMinutes(1);
 
     public MemoryReplica() {
+        this(new MemoryByteStore());
+    }
+
+    public MemoryReplica(MemoryByteStore bytes) {
         feed = new ChangeFeed(1 << 20);
-        store = MvccStore.open(new MemoryByteStore(), feed, StoreSettings.DEFAULT);
+        store = MvccStore.open(bytes, feed, StoreSettings.DEFAULT);
         ids = new AtomicLong(1L << TxnId.COUNTER_BITS);
         terms = new AtomicLong(1);
         term = 1;

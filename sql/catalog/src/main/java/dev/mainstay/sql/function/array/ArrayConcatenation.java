@@ -34,32 +34,21 @@ public final class ArrayConcatenation {
 
     private static PgArray append(CallSite call, @Nullable PgArray to, @Nullable Object element) {
         var array = orEmpty(call, to);
-        int length = array.elements().length;
-        ValueLimit.check(8L * length);
-        @Nullable Object[] elements = Arrays.copyOf(array.elements(), length + 1);
-        elements[length] = element;
-        return longer(array, elements);
+        return longer(array, array.cardinality(), element);
     }
 
     private static PgArray prepend(CallSite call, @Nullable Object element, @Nullable PgArray to) {
-        var array = orEmpty(call, to);
-        int length = array.elements().length;
-        @Nullable Object[] elements = new @Nullable Object[length + 1];
-        System.arraycopy(array.elements(), 0, elements, 1, length);
-        elements[0] = element;
-        return longer(array, elements);
+        return longer(orEmpty(call, to), -1, element);
     }
 
-    /// Returns an array of the given elements with the lower bound of `array`.
-    private static PgArray longer(PgArray array, @Nullable Object[] elements) {
+    /// Adds an element at either end of an array, whose lower bound stays.
+    private static PgArray longer(PgArray array, int offset, @Nullable Object element) {
+        ValueLimit.check(8L * array.cardinality());
+        @Nullable Object[] added = {element};
+        int[] lengths = {array.cardinality() + 1};
         return array.dimensions() == 0
-                ? PgArray.of(array.elementType(), elements)
-                : ArrayErrors.checkBounds(
-                        new PgArray(
-                                array.elementType(),
-                                new int[] {elements.length},
-                                array.lowerBounds(),
-                                elements));
+                ? PgArray.of(array.elementType(), added)
+                : ArrayErrors.checkBounds(array.with(lengths, array.lowerBounds(), offset, added));
     }
 
     static @Nullable PgArray concat(@Nullable PgArray a, @Nullable PgArray b) {
@@ -85,14 +74,18 @@ public final class ArrayConcatenation {
                             : "Arrays with differing dimensions are not compatible for"
                                     + " concatenation.");
         }
-        ValueLimit.check(8L * (a.elements().length + b.elements().length));
+        ValueLimit.check(8L * (a.cardinality() + b.cardinality()));
         int[] lengths = shape.lengths().clone();
         lengths[0] += difference == 0 ? part.lengths()[0] : 1;
-        @Nullable Object[] elements =
-                Arrays.copyOf(a.elements(), a.elements().length + b.elements().length);
-        System.arraycopy(b.elements(), 0, elements, a.elements().length, b.elements().length);
         return ArrayErrors.checkBounds(
-                new PgArray(a.elementType(), lengths, shape.lowerBounds(), elements));
+                a.cardinality() >= b.cardinality()
+                        ? a.with(lengths, shape.lowerBounds(), a.cardinality(), b.elements())
+                        : b.withElementType(a.elementType())
+                                .with(
+                                        lengths,
+                                        shape.lowerBounds(),
+                                        -a.cardinality(),
+                                        a.elements()));
     }
 
     /// Returns true if `a` from index 1 on equals `b` from index `start` on.

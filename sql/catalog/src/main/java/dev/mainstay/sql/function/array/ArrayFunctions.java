@@ -20,7 +20,7 @@ public final class ArrayFunctions {
     public static void register(Builtins builtins) {
         builtins.one("array_dims", (_, a) -> dimensions(array(a)))
                 .one("array_ndims", (_, a) -> nonZero(array(a).dimensions()))
-                .one("array_cardinality", (_, a) -> array(a).elements().length)
+                .one("array_cardinality", (_, a) -> array(a).cardinality())
                 .two("array_length", (_, a, b) -> length(array(a), int4(b)))
                 .two("array_lower", (_, a, b) -> lower(array(a), int4(b)))
                 .two("array_upper", (_, a, b) -> upper(array(a), int4(b)))

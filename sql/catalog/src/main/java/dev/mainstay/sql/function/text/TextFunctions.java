@@ -78,18 +78,28 @@ public final class TextFunctions {
 
     /// Returns a substring, with `start` and `end` counted in code points.
     static String slice(String text, int start, int end) {
+        // The JDK counts a Latin-1 string without reading it, but finds offsets one by one.
+        int checked = Math.min(text.length(), end + 1);
+        if (text.codePointCount(0, checked) == checked) {
+            return text.substring(start, end);
+        }
         int from = text.offsetByCodePoints(0, start);
         return text.substring(from, text.offsetByCodePoints(from, end - start));
     }
 
     private static String substring(String text, int from, int count) {
-        var slice = SubstringRange.of(from, count, Texts.length(text));
+        var slice = SubstringRange.of(from, count, lengthUpTo(text, (long) from + count));
         return slice(text, slice.start(), slice.end());
     }
 
     private static String substring(String text, int from) {
         var slice = SubstringRange.of(from, Texts.length(text));
         return slice(text, slice.start(), slice.end());
+    }
+
+    /// Counts the characters of a text, but may stop once it has found `enough`.
+    private static int lengthUpTo(String text, long enough) {
+        return text.codePointCount(0, Math.clamp(2 * enough, 0, text.length()));
     }
 
     private static String overlay(String text, String by, int from, int count) {
@@ -100,7 +110,7 @@ public final class TextFunctions {
 
     /// Returns the first `count` characters, or all but the last `-count` if `count` is negative.
     private static String left(String text, int count) {
-        int length = Texts.length(text);
+        int length = count < 0 ? Texts.length(text) : lengthUpTo(text, count);
         return slice(text, 0, count < 0 ? Math.max(length + count, 0) : Math.min(count, length));
     }
 

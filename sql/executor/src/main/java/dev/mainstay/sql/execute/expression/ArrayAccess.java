@@ -12,7 +12,7 @@ final class ArrayAccess {
 
     static @Nullable Object element(PgArray array, int[] subscripts) {
         int offset = offset(array, subscripts);
-        return offset < 0 ? null : array.elements()[offset];
+        return offset < 0 ? null : array.element(offset);
     }
 
     /// Returns an element's offset in row-major order, or -1 if it does not exist.
@@ -58,7 +58,7 @@ final class ArrayAccess {
         }
         @Nullable Object[] elements = new @Nullable Object[count];
         for (int i = 0; i < count; i++) {
-            elements[i] = array.elements()[source(i, starts, lengths, array.lengths())];
+            elements[i] = array.element(source(i, starts, lengths, array.lengths()));
         }
         return new PgArray(array.elementType(), lengths, ones, elements);
     }

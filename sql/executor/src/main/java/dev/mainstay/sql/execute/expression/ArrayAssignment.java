@@ -27,14 +27,15 @@ final class ArrayAssignment {
         if (array.dimensions() != subscripts.length) {
             throw ValueErrors.wrongSubscriptCount();
         }
-        var wide = subscripts.length == 1 ? widen(array, subscripts[0], subscripts[0]) : array;
-        int offset = ArrayAccess.offset(wide, subscripts);
+        @Nullable Object[] values = {value};
+        if (subscripts.length == 1) {
+            return write(array, subscripts[0], subscripts[0], values);
+        }
+        int offset = ArrayAccess.offset(array, subscripts);
         if (offset < 0) {
             throw SqlErrors.arraySubscript("array subscript out of range");
         }
-        @Nullable Object[] elements = wide.elements().clone();
-        elements[offset] = value;
-        return new PgArray(array.elementType(), wide.lengths(), wide.lowerBounds(), elements);
+        return array.with(array.lengths(), array.lowerBounds(), offset, values);
     }
 
     static PgArray slice(
@@ -58,8 +59,9 @@ final class ArrayAssignment {
                 }
             }
         }
-        var wide = dimensions == 1 ? widen(array, from[0], to[0]) : array;
-        return replace(wide, from, to, source);
+        return dimensions == 1
+                ? write(array, from[0], to[0], source.elements())
+                : replace(array, from, to, source);
     }
 
     private static PgArray replace(PgArray array, int[] from, int[] to, PgArray source) {
@@ -77,12 +79,17 @@ final class ArrayAssignment {
         if (count > source.elements().length) {
             throw SqlErrors.arraySubscript("source array too small");
         }
-        @Nullable Object[] elements = array.elements().clone();
-        for (int i = 0; i < count; i++) {
-            elements[ArrayAccess.source(i, starts, lengths, array.lengths())] =
-                    source.elements()[i];
+        int first = ArrayAccess.source(0, starts, lengths, array.lengths());
+        int last = ArrayAccess.source(count - 1, starts, lengths, array.lengths());
+        @Nullable Object[] span = new @Nullable Object[last - first + 1];
+        for (int i = 0; i < span.length; i++) {
+            span[i] = array.element(first + i);
         }
-        return new PgArray(array.elementType(), array.lengths(), array.lowerBounds(), elements);
+        for (int i = 0; i < count; i++) {
+            span[ArrayAccess.source(i, starts, lengths, array.lengths()) - first] =
+                    source.element(i);
+        }
+        return array.with(array.lengths(), array.lowerBounds(), first, span);
     }
 
     /// Assigns to a slice of an empty array; the slice's bounds become the array's.
@@ -117,20 +124,21 @@ final class ArrayAssignment {
                 Arrays.copyOf(source.elements(), (int) count));
     }
 
-    /// Extends a one-dimensional array to cover the subscripts `from` to `to`.
-    private static PgArray widen(PgArray array, int from, int to) {
+    /// Assigns to the subscripts `from` to `to` of a one-dimensional array.
+    private static PgArray write(PgArray array, int from, int to, @Nullable Object[] values) {
         int first = array.lowerBounds()[0];
         int length = array.lengths()[0];
         int before = check(Math.max(0, (long) first - from));
         int after = check(Math.max(0, (long) to - ((long) first + length - 1)));
-        if (before == 0 && after == 0) {
-            return array;
-        }
         int wide = check((long) before + length + after);
-        @Nullable Object[] elements = new @Nullable Object[wide];
-        System.arraycopy(array.elements(), 0, elements, before, length);
-        return new PgArray(
-                array.elementType(), new int[] {wide}, new int[] {first - before}, elements);
+        if (to - from >= values.length) {
+            throw SqlErrors.arraySubscript("source array too small");
+        }
+        return array.with(
+                new int[] {wide},
+                new int[] {first - before},
+                from - first,
+                Arrays.copyOf(values, to - from + 1));
     }
 
     private static int check(long length) {

@@ -3,12 +3,14 @@ package dev.mainstay.sql.execute.expression;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.function.BuiltInProcedures;
+import dev.mainstay.sql.kind.Volatility;
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// Compiles conversions that are not function calls (through text, of array elements, to a domain),
 /// and the next value of an identity column.
@@ -66,20 +68,35 @@ final class ConversionEvaluators {
         var cell = new PlaceholderEvaluator();
         var element = compiler.compileWith(cell, conversion.element());
         var elementType = compiler.type(compiler.baseType(conversion.type()).element());
+        var cast =
+                new PgArray.ElementCast(
+                        elementType,
+                        !ExprTree.contains(conversion.element(), ConversionEvaluators::mayVary));
         Evaluator converted =
                 (left, right) -> {
                     if (!(argument.value(left, right) instanceof PgArray array)) {
                         return null;
                     }
-                    @Nullable Object[] elements = new @Nullable Object[array.elements().length];
-                    for (int i = 0; i < elements.length; i++) {
-                        Interrupts.check();
-                        cell.content = array.elements()[i];
-                        elements[i] = element.value(left, right);
-                    }
-                    return new PgArray(elementType, array.lengths(), array.lowerBounds(), elements);
+                    return cast.apply(
+                            array,
+                            value -> {
+                                Interrupts.check();
+                                cell.content = value;
+                                return element.value(left, right);
+                            });
                 };
         return onceIfConstant(converted, argument, compiler);
+    }
+
+    /// Returns whether a part of a cast may give another result for the same value. As in
+    /// PostgreSQL, the checks of a domain count as immutable.
+    private static boolean mayVary(Expr part) {
+        int function = ExprTree.function(part);
+        if (function == 0) {
+            return part instanceof Expr.CoerceViaText;
+        }
+        var builtIn = BuiltInProcedures.of(function);
+        return builtIn == null || builtIn.volatility() != Volatility.IMMUTABLE;
     }
 
     private static Evaluator onceIfConstant(
