@@ -267,6 +267,7 @@ final class NodeReplication {
         jobs.everywhere("check members", conditions::check).every(ConditionMonitor.PAUSE);
         jobs.everywhere("compare clocks", clocks::run).every(clocks::pause);
         jobs.everywhere("delete old checkpoints", this::deleteOldCheckpoints).every(rarely);
+        jobs.everywhere("reclaim disk space", machine::reclaimSpace).every(rarely).mayRunLong();
         jobs.everywhere("publish addresses", this::publishAddresses).every(rarely);
         var upgrade = new UpgradeCheck(config, identity);
         jobs.everywhere("check versions", () -> upgrade.whileRunning(machine.store()))

@@ -339,8 +339,23 @@ public final class MvccStore implements Store {
 
     @Override
     public long historyBytes() {
-        var from = VersionRecords.endedAfter(state.metadata().floors().history());
-        return bytes.sizeOf(ColumnFamily.ENDED, from, VersionRecords.endedAfter(Long.MAX_VALUE));
+        return historyBytesUpTo(Long.MAX_VALUE);
+    }
+
+    @Override
+    public long historyBytesUpTo(long revision) {
+        long floor = state.metadata().floors().history();
+        return revision <= floor
+                ? 0
+                : bytes.sizeOf(
+                        ColumnFamily.ENDED,
+                        VersionRecords.endedAfter(floor),
+                        VersionRecords.endedAfter(revision));
+    }
+
+    @Override
+    public void reclaimSpace() {
+        bytes.reclaimSpace(VersionRecords.endedAfter(state.metadata().cursors().others()));
     }
 
     @Override

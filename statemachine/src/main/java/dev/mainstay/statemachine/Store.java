@@ -153,6 +153,15 @@ public interface Store extends AutoCloseable {
     /// Estimates the bytes of the old versions that are still readable.
     long historyBytes();
 
+    /// Returns the part of [#historyBytes] that a history floor at this revision would free.
+    default long historyBytesUpTo(long revision) {
+        return 0;
+    }
+
+    /// Has a quiet store give back the disk space of deleted history and dropped rows. Call it
+    /// every few seconds, from one thread at a time.
+    default void reclaimSpace() {}
+
     /// Estimates the bytes of the whole state, in files and in memtables.
     long storedBytes();
 

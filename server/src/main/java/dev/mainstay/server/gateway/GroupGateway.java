@@ -41,6 +41,7 @@ public final class GroupGateway implements Gateway {
     private static final long EXPIRE_CALLS_MILLIS = 50;
     private static final long LEASE_TICK_MILLIS = 200;
     private static final long FLOORS_MILLIS = 2_000;
+    private static final long GARBAGE_MILLIS = 50;
     private static final long INCARNATION_AGAIN_MILLIS = 1_000;
     private static final int FRESHNESS_AT_REST = 10;
 
@@ -199,9 +200,14 @@ public final class GroupGateway implements Gateway {
             Runnable update = () -> backlog.update(status());
             scheduler.idleAwareTimer(BACKLOG_MILLIS, update, () -> !backlog.isOver()).wake();
         }
+        var collector =
+                scheduler.idleAwareTimer(
+                        GARBAGE_MILLIS,
+                        () -> scheduler.runOnStorageThread(retention::continueCollecting),
+                        retention::isCollecting);
         scheduler.every(
                 FLOORS_MILLIS,
-                () -> scheduler.runOnStorageThread(() -> enforceRetention(retention)));
+                () -> scheduler.runOnStorageThread(() -> enforceRetention(retention, collector)));
         askForIncarnation(log.status().self());
     }
 
@@ -235,8 +241,11 @@ public final class GroupGateway implements Gateway {
         }
     }
 
-    private void enforceRetention(Retention retention) {
+    private void enforceRetention(Retention retention, IdleAwareTimer collector) {
         retention.enforce(leadership.isLeading(), clusterClock.micros());
+        if (retention.isCollecting()) {
+            collector.wake();
+        }
     }
 
     private void writeQuietly(Command command) {

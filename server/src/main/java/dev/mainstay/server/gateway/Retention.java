@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Decides on the leader how much history and how many outcomes are kept, and proposes the commands
 /// that raise the floors. Members delete old data only when the log says so.
@@ -45,6 +46,15 @@ final class Retention {
     /// How far the history above the recent bound may exceed the size limit. A large transaction
     /// adds history of any size, and moves the bound only a little.
     private static final long RECENT_HISTORY_BYTES_MAX = 256 << 20;
+
+    /// So much expired history is worth moving the recent bound on a quiet cluster.
+    private static final long EXPIRED_BYTES_MIN = 4 << 20;
+
+    /// A cluster that writes more between two runs moves the recent bound within minutes.
+    private static final long QUIET_BYTES_MAX = 256 << 10;
+
+    /// How far one run advances the LSN. In steps, consumers of slots keep their lag small.
+    private static final long LSN_STEP = 8 << 20;
 
     private static final long FEW_REVISIONS = 100;
     private static final int IDLE_COMMAND_BYTES = 1 << 20;
@@ -70,6 +80,13 @@ final class Retention {
 
     /// The position at which the newest revision was first seen.
     private Position revised = Position.EMPTY;
+
+    /// The LSN that the next run finds if no client writes.
+    private long quietLsn;
+
+    /// The position at which a leader has last asked for garbage collection; null if it has
+    /// finished or clients write. Volatile: written under `this`.
+    private volatile @Nullable Position collecting;
 
     /// The size of the rows of dropped tables. Volatile: written by SQL's upkeep.
     private volatile long droppedBytes;
@@ -110,6 +127,7 @@ final class Retention {
         history.add(newest);
         outcomes.add(newest);
         long nowMicros = clock.now(wallMicros, position.micros());
+        collecting = isLeading && now.isGarbageLeft() ? position : null;
         if (newest != revised.revision()) {
             revised = position;
         }
@@ -121,8 +139,28 @@ final class Retention {
             try (var view = now.openReadView()) {
                 limits = HistoryLimits.of(view).over(configured);
                 raiseHistory(now, view, nowMicros);
+                releaseExpiredHistory(now, view);
                 raiseOutcomes(now, view, nowMicros);
             }
+        }
+    }
+
+    boolean isCollecting() {
+        return collecting != null;
+    }
+
+    /// Proposes another entry, after which the members collect garbage. With only the entries of
+    /// [#enforce], a quiet cluster would need hours for a large table.
+    synchronized void continueCollecting() {
+        var last = collecting;
+        var position = store.get().position();
+        if (last == null
+                || position.revision() != last.revision()
+                || !store.get().isGarbageLeft()) {
+            collecting = null;
+        } else if (position.index() > last.index()) {
+            collecting = position;
+            write.accept(new RaiseHistoryFloor(ids.next(), position.revision(), 0));
         }
     }
 
@@ -176,6 +214,23 @@ final class Retention {
         // Members collect garbage only after an entry, so an idle group needs entries to finish.
         if (isDue || now.isGarbageLeft()) {
             write.accept(new RaiseHistoryFloor(ids.next(), view.position().revision(), floor));
+        }
+    }
+
+    /// Moves the recent bound past expired history, which a quiet cluster would keep for ever. The
+    /// commit only states a size, because real commands would take more disk space than they free.
+    private void releaseExpiredHistory(Store now, ReadView view) {
+        boolean isQuiet = view.position().lsn() - quietLsn <= QUIET_BYTES_MAX;
+        quietLsn = view.position().lsn();
+        if (isQuiet
+                && neededFloor > now.recentBound()
+                && now.historyBytesUpTo(neededFloor) - now.historyBytesUpTo(now.recentBound())
+                        >= EXPIRED_BYTES_MIN) {
+            long newest = view.position().revision();
+            var size = ByteBuffer.allocate(Long.BYTES).putLong(LSN_STEP).array();
+            var writes = List.<Write>of(new Write.Put(Keyspace.COMMIT_SIZE, size));
+            write.accept(new Commit(ids.next(), newest, newest, writes, List.of(), List.of()));
+            quietLsn += LSN_STEP;
         }
     }
 

@@ -186,6 +186,16 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
         }
     }
 
+    /// See [Store#reclaimSpace].
+    public void reclaimSpace() {
+        try {
+            store.reclaimSpace();
+        } catch (IllegalStateException e) {
+            // The store was replaced, or the member is stopping.
+            LOG.debug("no space is reclaimed: {}", e.toString());
+        }
+    }
+
     @SuppressWarnings("ReferenceEquality") // the same store, not one like it
     private boolean isCurrent(Store other) {
         return store == other;

@@ -12,10 +12,12 @@ import dev.mainstay.statemachine.command.CommandCodec;
 import dev.mainstay.statemachine.command.KvOp;
 import dev.mainstay.statemachine.feed.ChangeFeed;
 import dev.mainstay.statemachine.mvcc.HistoryHorizon;
+import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.storage.MemoryByteStore;
 import dev.mainstay.statemachine.storage.RocksByteStore;
 import dev.mainstay.statemachine.storage.RocksSettings;
+import dev.mainstay.support.Await;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -211,5 +214,76 @@ class RetentionTest {
 
         assertThat(floorsUnder(MIB, true)).endsWith(store.recentBound());
         assertThat(store.historyBytes()).isGreaterThan(60 * MIB);
+    }
+
+    @Test
+    void aQuietStore_givesBackTheSpaceOfExpiredHistory_andThenRests(@TempDir Path directory) {
+        try (var quiet =
+                MvccStore.open(
+                        RocksByteStore.open(directory, RocksSettings.DEFAULT),
+                        new ChangeFeed(1),
+                        StoreSettings.DEFAULT)) {
+            var value = new byte[(int) MIB];
+            new Random(1).nextBytes(value);
+            var keys =
+                    IntStream.range(0, 6)
+                            .mapToObj(i -> Key.copyOf(Keyspace.TABLE, (byte) i))
+                            .toList();
+            keys.forEach(key -> write(quiet, new Write.Put(key, value)));
+            quiet.flush();
+            keys.forEach(key -> write(quiet, new Write.Delete(key)));
+            quiet.flush();
+            var kept = new GroupGateway.RetentionLimits(Duration.ZERO, 0, DAY, 1_000_000);
+            var retention =
+                    new Retention(
+                            kept,
+                            () -> quiet,
+                            NOW_MICROS,
+                            () -> false,
+                            () -> false,
+                            IDS,
+                            command -> apply(quiet, command));
+
+            Await.until(() -> {
+                retention.enforce(true, NOW_MICROS);
+                quiet.collectGarbage();
+                quiet.reclaimSpace();
+                return quiet.gauges().getOrDefault("bytes_on_disk", MIB) < MIB;
+            });
+
+            long revision = quiet.position().revision();
+            retention.enforce(true, NOW_MICROS);
+            assertThat(quiet.position().revision()).isEqualTo(revision);
+        }
+    }
+
+    @Test
+    void garbage_getsFurtherEntries_untilAClientWrites() {
+        try (var small =
+                MvccStore.open(new MemoryByteStore(), new ChangeFeed(1), StoreSettings.DEFAULT)) {
+            var put = new Write.Put(Keyspace.kv(new byte[] {'k'}), new byte[1]);
+            write(small, put);
+            write(small, put);
+            var kept = new GroupGateway.RetentionLimits(Duration.ZERO, 0, DAY, 1_000_000);
+            var retention =
+                    new Retention(
+                            kept,
+                            () -> small,
+                            NOW_MICROS,
+                            () -> false,
+                            () -> false,
+                            IDS,
+                            command -> apply(small, command));
+            retention.enforce(true, NOW_MICROS);
+            retention.enforce(true, NOW_MICROS);
+            long index = small.position().index();
+
+            retention.continueCollecting();
+            assertThat(small.position().index()).isEqualTo(index + 1);
+
+            write(small, put);
+            retention.continueCollecting();
+            assertThat(retention.isCollecting()).isFalse();
+        }
     }
 }

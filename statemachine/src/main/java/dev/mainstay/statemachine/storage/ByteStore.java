@@ -43,6 +43,12 @@ public interface ByteStore extends ByteReader, AutoCloseable {
     /// Thread-safe.
     default void setSpaceShort(boolean isShort) {}
 
+    /// Starts a flush and compactions if much is deleted, and little was written since the last
+    /// call. Any thread, one at a time.
+    ///
+    /// @param collected all rows of [ColumnFamily#ENDED] before this key are deleted
+    default void reclaimSpace(byte[] collected) {}
+
     /// Sets how much additional disk space compactions may use; there is no limit before the first
     /// call. A compaction that needs more waits: it would free the space in the end, but a full
     /// disk before then would fail the store. Thread-safe.

@@ -7,8 +7,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -40,7 +42,7 @@ public final class RocksByteStore implements ByteStore {
     private static final long COMPACTION_BYTES_SHORT = 256L << 20;
 
     private static final List<ColumnFamily> HOLD_VALUES =
-            List.of(ColumnFamily.CURRENT, ColumnFamily.ENDED);
+            List.of(ColumnFamily.CURRENT, ColumnFamily.ENDED, ColumnFamily.STAGE);
     private static final String IMMUTABLE_MEMTABLES = "rocksdb.num-immutable-mem-table";
 
     /// Fewer sorted rows go through the memtable, where they cost less than a file's syncs.
@@ -58,6 +60,11 @@ public final class RocksByteStore implements ByteStore {
     private final boolean isReadOnly;
     private final AtomicLong snapshots = new AtomicLong();
     private final AtomicBoolean isSpaceShort = new AtomicBoolean();
+    private final DeletedSpace deletedSpace;
+
+    /// The column families that [#reclaimSpace] compacts until their level 0 is empty. Guarded by
+    /// itself.
+    private final Set<ColumnFamily> reclaiming = EnumSet.noneOf(ColumnFamily.class);
 
     /// Serializes [#flushAll]. Two concurrent calls would each wait for the other's flush too.
     private final Object flushLock = new Object();
@@ -70,6 +77,7 @@ public final class RocksByteStore implements ByteStore {
             Path directory, RocksSettings settings, boolean isReadOnly, Runnable onFreed) {
         database = RocksDatabase.open(directory, settings, isReadOnly, onFreed);
         ingestion = new FileIngestion(database, directory, this::flushAll);
+        deletedSpace = new DeletedSpace(database);
 
         this.isReadOnly = isReadOnly;
         newest = new RocksReader(database, database.lifetime, database.newest, null);
@@ -191,8 +199,35 @@ public final class RocksByteStore implements ByteStore {
     @Override
     public void setSpaceShort(boolean isShort) {
         if (isSpaceShort.getAndSet(isShort) != isShort) {
-            use("cannot merge at another pace", () -> compactEagerly(isShort));
+            synchronized (reclaiming) {
+                use("cannot merge at another pace", this::setCompactionPace);
+            }
         }
+    }
+
+    @Override
+    public void reclaimSpace(byte[] collected) {
+        use(
+                "cannot reclaim space",
+                () -> {
+                    boolean isDue = deletedSpace.takeIfDue(collected);
+                    // On a short disk, the log decides when there is room for a flush.
+                    if (isDue && !isSpaceShort.get()) {
+                        flush();
+                    }
+                    synchronized (reclaiming) {
+                        boolean isChanged = false;
+                        for (var family : HOLD_VALUES) {
+                            isChanged |=
+                                    deletedSpace.hasLevelZeroFiles(family)
+                                            ? isDue && reclaiming.add(family)
+                                            : reclaiming.remove(family);
+                        }
+                        if (isChanged) {
+                            setCompactionPace();
+                        }
+                    }
+                });
     }
 
     @Override
@@ -200,12 +235,15 @@ public final class RocksByteStore implements ByteStore {
         use("cannot bound merging", () -> database.setCompactionSpace(bytes));
     }
 
-    private void compactEagerly(boolean isSoon) throws RocksDBException {
+    private void setCompactionPace() throws RocksDBException {
+        boolean isSoon = isSpaceShort.get();
         for (var family : HOLD_VALUES) {
             var pace =
                     MutableColumnFamilyOptions.builder()
                             .setLevel0FileNumCompactionTrigger(
-                                    isSoon ? 1 : RocksOptions.filesBeforeCompaction(family))
+                                    isSoon || reclaiming.contains(family)
+                                            ? 1
+                                            : RocksOptions.filesBeforeCompaction(family))
                             // Compactions that lack space must not block the deletes that would
                             // free some.
                             .setLevel0SlowdownWritesTrigger(
@@ -315,6 +353,9 @@ public final class RocksByteStore implements ByteStore {
                 } else {
                     points.clear();
                     cache.invalidate(first, last, number);
+                    if (Arrays.compareUnsigned(first, last) < 0) {
+                        deletedSpace.notePurge(first, last);
+                    }
                 }
                 if (value != null) {
                     database.lastKeys.put(first);

@@ -9,6 +9,7 @@
 ///   [CompactionErrors], [CompactionDebt].
 /// - Long scans: [FileScan], [LiveFiles], [UnflushedDeletions], [IteratorBytes].
 /// - Scans over tombstones: [EmptyRanges], [SkippingCursor].
+/// - Disk space on a quiet store: [DeletedSpace].
 /// - Rows on the heap: [RowCache], [PackedRows], [PageChanges], [RecentWrites], [CachingCursor].
 /// - Reads by key: [PointCache], [LastKeys].
 /// - Many keys in order: [AscendingLookup].

@@ -436,4 +436,19 @@ final class RocksByteStoreTest extends ByteStoreContract {
                     .isGreaterThan(1);
         }
     }
+
+    @Test
+    void aQuietStore_givesBackTheSpaceOfADeletedRange() {
+        fillWithNoise(store, 6_000);
+        store.flush();
+        try (var batch = store.newBatch()) {
+            batch.deleteRange(ColumnFamily.CURRENT, bytes("k"), bytes("l"));
+            store.write(batch);
+        }
+
+        Await.until(() -> {
+            store.reclaimSpace(new byte[] {0});
+            return store.gauges().getOrDefault("bytes_on_disk", 0L) < 100_000;
+        });
+    }
 }
