@@ -58,10 +58,10 @@ class VacuumFullTest {
     void partitionsWithoutAKey_areRewrittenOneByOne() {
         db.run(
                 "create table p (like t) partition by list (v); create table p0 partition of p for"
-                    + " values in (0)");
+                        + " values in (0)");
         db.run(
                 "create table p1 partition of p default; insert into p table t; alter table p drop"
-                    + " fixed, drop payload");
+                        + " fixed, drop payload");
         db.run("vacuum full p0");
         db.run("update p set v = 1 - v where id < 5; insert into p values (31, 0), (32, 1)");
         db.run("vacuum full p");
@@ -138,7 +138,7 @@ class VacuumFullTest {
         dropColumns();
         db.run(
                 "begin; declare c cursor for select id from t order by id; fetch c; cluster t using"
-                    + " t_pkey");
+                        + " t_pkey");
         assertThat(db.run("fetch c")).startsWith("2");
     }
 }

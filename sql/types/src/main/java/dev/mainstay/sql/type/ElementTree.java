@@ -116,12 +116,14 @@ final class ElementTree {
             @Nullable Object node, int shift, long from, @Nullable Object[] values) {
         Interrupts.check();
         @Nullable Object[] copy = node instanceof Object[] slots ? slots.clone() : newNode();
-        long last = Math.min(WIDTH - 1, (from + values.length - 1) >> shift);
-        for (long i = Math.max(0, from >> shift); i <= last; i++) {
-            copy[(int) i] =
-                    shift == 0
-                            ? values[(int) (i - from)]
-                            : write(copy[(int) i], shift - BITS, from - (i << shift), values);
+        int first = (int) Math.max(0, from >> shift);
+        int last = (int) Math.min(WIDTH - 1, (from + values.length - 1) >> shift);
+        if (shift == 0) {
+            System.arraycopy(values, (int) (first - from), copy, first, last - first + 1);
+            return copy;
+        }
+        for (int i = first; i <= last; i++) {
+            copy[i] = write(copy[i], shift - BITS, from - ((long) i << shift), values);
         }
         return copy;
     }
