@@ -59,10 +59,15 @@ class PlanWorkTest {
         return answer;
     }
 
-    /// Asserts how many rows the scans return and the filters remove, with one for each scan that
-    /// starts.
     private String assertWork(long most, String sql) {
         var plan = ask("explain (analyze, costs off, timing off) " + sql);
+        assertThat(work(plan)).as(plan).isBetween(1L, most);
+        return plan;
+    }
+
+    /// Counts the rows that the scans return and the filters remove, and one for each scan that
+    /// starts.
+    static long work(String plan) {
         long work = 0;
         long loops = 0;
         for (var line : plan.lines().toList()) {
@@ -78,8 +83,7 @@ class PlanWorkTest {
                                         : 0;
             }
         }
-        assertThat(work).as(plan).isBetween(1L, most);
-        return plan;
+        return work;
     }
 
     private void underPolicy(String table, String condition, Runnable check) {

@@ -346,4 +346,12 @@ public final class ExprTree {
     private static @Nullable Expr optional(@Nullable Expr expression, UnaryOperator<Expr> by) {
         return expression == null ? null : by.apply(expression);
     }
+
+    /// Returns whether a planned expression computes nothing, so that it can neither fail nor have
+    /// an effect.
+    public static boolean isCopy(Expr expression) {
+        return expression instanceof Expr.Slot
+                || expression instanceof Expr.Const
+                || (expression instanceof Expr.Relabel label && isCopy(label.argument()));
+    }
 }

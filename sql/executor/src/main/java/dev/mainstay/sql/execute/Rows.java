@@ -12,6 +12,12 @@ public interface Rows extends AutoCloseable {
     /// keeps a row must copy it. The values in it are immutable and may be kept.
     @Nullable Object @Nullable [] next();
 
+    /// Passes over the next row, as OFFSET does, and returns false at the end. A node may save the
+    /// work that only produces values.
+    default boolean skip() {
+        return next() != null;
+    }
+
     /// Tells the node that its owner will pull so many more rows, if there are that many. A node
     /// that locks rows may then ask for their locks together.
     default void expect(long count) {}

@@ -104,7 +104,7 @@ record LtreeTokenizer(ScalarTokenizer paths) implements Tokenizer {
         int levels = 0;
         for (var item : pattern.items()) {
             if (!isPlain(item)
-                    || (long) roots.size() * item.choices().size() > PATHS_MAX
+                    || (roots.size() > 1 && (long) roots.size() * item.choices().size() > PATHS_MAX)
                     || ++levels > PATHS_MAX) {
                 return TokenQuery.or(roots.stream().map(this::subtree).toList());
             }

@@ -29,9 +29,6 @@ record RangeTokenizer(PgType element) implements Tokenizer {
     private static final long MIN = Long.MIN_VALUE;
     private static final long MAX = Long.MAX_VALUE;
 
-    /// The overlaps of a multirange with more ranges are searched by its hull.
-    private static final int SEARCHED_RANGES_MAX = 32;
-
     /// Returns the non-empty ranges of a range or multirange, or the range of a single element. A
     /// cube has the range of its first dimension.
     static List<PgRange> ranges(Object value) {
@@ -115,17 +112,15 @@ record RangeTokenizer(PgType element) implements Tokenizer {
         return switch (operator) {
             case "=" -> new TokenQuery.Token(token(first));
             case "&&" ->
-                    ranges.size() > SEARCHED_RANGES_MAX
-                            ? bounded(MIN, upper, lower, MAX)
-                            : TokenQuery.or(
-                                    ranges.stream()
-                                            .map(one ->
-                                                    bounded(
-                                                            MIN,
-                                                            ordinal(one.upper()),
-                                                            ordinal(one.lower()),
-                                                            MAX))
-                                            .toList());
+                    TokenQuery.or(
+                            ranges.stream()
+                                    .map(one ->
+                                            bounded(
+                                                    MIN,
+                                                    ordinal(one.upper()),
+                                                    ordinal(one.lower()),
+                                                    MAX))
+                                    .toList());
             case "@>" -> bounded(MIN, lower, ordinal(first.upper()), MAX);
             case "<@" -> TokenQuery.or(List.of(empty, bounded(lower, MAX, MIN, upper)));
             case "<<" -> bounded(MIN, MAX, MIN, lower);

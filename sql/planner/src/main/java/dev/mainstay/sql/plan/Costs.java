@@ -181,15 +181,17 @@ final class Costs {
     }
 
     Plan.Cost limited(Plan.Cost input, @Nullable Expr offset, @Nullable Expr limit) {
+        return limited(input, offset, limit, 0);
+    }
+
+    /// @param saved how much less a skipped row costs than a returned one
+    Plan.Cost limited(Plan.Cost input, @Nullable Expr offset, @Nullable Expr limit, double saved) {
         double rows = Math.max(1, input.rows());
         double skipped = Math.min(rows, offset == null ? 0 : count(offset, rows / 10));
         double given = Math.min(rows - skipped, limit == null ? rows : count(limit, rows / 10));
         double each = (input.total() - input.startup()) / rows;
-        return new Plan.Cost(
-                input.startup() + each * skipped,
-                input.startup() + each * (skipped + given),
-                Math.max(1, given),
-                input.width());
+        double startup = input.startup() + Math.max(each - saved, Math.min(each, TUPLE)) * skipped;
+        return new Plan.Cost(startup, startup + each * given, Math.max(1, given), input.width());
     }
 
     /// @param columns the number of keys and aggregates

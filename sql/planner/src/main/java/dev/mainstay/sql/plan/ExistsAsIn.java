@@ -1,6 +1,5 @@
 package dev.mainstay.sql.plan;
 
-import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.LevelShift;
@@ -59,7 +58,7 @@ final class ExistsAsIn {
     private boolean take(Expr.@Nullable OperatorCall call) {
         if (call == null
                 || call.kind() != OperatorForm.PLAIN
-                || !BuiltInOperators.get(call.operator()).canHash()) {
+                || !HashedOperators.canHash(call.operator())) {
             return false;
         }
         var outer = call.arguments().getFirst();

@@ -98,7 +98,9 @@ final class FromPlanner {
                         .reduce(
                                 OuterJoinReduction.withoutNulls(level, reduced, referenced),
                                 referenced);
-        if (!locked.isEmpty()) {
+        if (locked.isEmpty()) {
+            tree = new FullJoinFilters(level).apply(tree, List.of());
+        } else {
             recheck = new RecheckPlanner(level, tree, locked);
             recheck.witnesses().forEach(this::use);
         }
@@ -232,7 +234,7 @@ final class FromPlanner {
         var relation =
                 tables.size() == 1
                         ? tables.getFirst()
-                        : new JoinSearch(graph, selectivity, useful).search(tables, tree);
+                        : new JoinSearch(graph, selectivity, useful, tables).search(tree);
         var steps = new ArrayList<PlanDraft>();
         for (var path : relation.paths) {
             if (path.requiredOuter() == 0) {

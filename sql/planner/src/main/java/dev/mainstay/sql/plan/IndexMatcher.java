@@ -26,8 +26,6 @@ final class IndexMatcher {
     /// The operators `<<` and `<<=` of `inet`.
     private static final Set<Integer> SUBNET = Set.of(931, 932);
 
-    private static final int SKIPS_MAX = 2;
-
     /// A column is skipped only if the table has at least so many rows for each of its values.
     private static final int ROWS_PER_SKIP_MIN = Thresholds.of(20, 1);
 
@@ -45,7 +43,7 @@ final class IndexMatcher {
     }
 
     /// Returns the narrowest bounds. If they have several arrays, whose seeks multiply, also
-    /// returns bounds with one array. Further bounds skip columns that have few values.
+    /// returns bounds with fewer arrays. Further bounds skip columns that have few values.
     List<IndexUse> matches() {
         if (!index.isBtree()) {
             return new TokenMatcher(source).matches(clauses);
@@ -62,11 +60,11 @@ final class IndexMatcher {
         }
         var use = match(columns, Integer.MAX_VALUE, Map.of());
         var uses = new ArrayList<>(List.of(use));
-        if (use.arrays() > 1) {
-            uses.add(match(columns, 1, Map.of()));
+        for (int arrays = 1; arrays < use.arrays(); arrays++) {
+            uses.add(match(columns, arrays, Map.of()));
         }
         var skips = new HashMap<Integer, IndexCondition>();
-        while (use.keys().size() < last && skips.size() < SKIPS_MAX) {
+        while (use.keys().size() < last) {
             var skip = skip(use.keys().size());
             if (skip == null) {
                 break;

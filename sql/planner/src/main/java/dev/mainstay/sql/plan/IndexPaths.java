@@ -105,6 +105,23 @@ final class IndexPaths {
                                         && EXACT_SEARCHES.contains(search.operator()));
     }
 
+    /// Returns the cost that a plan saves for each row before an OFFSET, because it need not fetch
+    /// that row.
+    static double savedBySkipping(Plan plan) {
+        return switch (plan) {
+            case Plan.Project p when p.expressions().stream().allMatch(ExprTree::isCopy) ->
+                    savedBySkipping(p.input());
+            case Plan.IndexScan p
+                    when p.filter() == null
+                            && p.index().isBtree()
+                            && !p.index().holdsRows()
+                            && !p.index().mayHaveStaleEntries()
+                            && !p.entries().isIndexOnly() ->
+                    FETCH;
+            default -> 0;
+        };
+    }
+
     /// Estimates the entries within the bounds.
     private double entries(BaseTable table, IndexUse use) {
         var bounding = BaseTable.expressions(use.bounding());

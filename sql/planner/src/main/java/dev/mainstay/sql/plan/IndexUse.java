@@ -65,9 +65,10 @@ record IndexUse(
                     isAny(key)
                             ? Math.max(1, Selectivity.elements(key.expressions().getFirst()))
                             : 1;
-            seeks *= key instanceof IndexCondition.Skip skip ? SEEKS_PER_SKIP * skip.values() : 1;
+            seeks *= key instanceof IndexCondition.Skip skip ? skip.values() : 1;
         }
-        return seeks;
+        long skips = keys.stream().filter(IndexCondition.Skip.class::isInstance).count();
+        return seeks * Math.max(1, SEEKS_PER_SKIP * skips);
     }
 
     private static boolean isAny(IndexCondition key) {

@@ -171,8 +171,7 @@ final class JoinGraph {
             }
             if (!clause.joins(join.left, join.right)
                     || VolatilityCheck.isVolatile(condition)
-                    || OperatorFamilies.equalityFamily(((Expr.OperatorCall) condition).operator())
-                            == 0) {
+                    || !OperatorFamilies.isTransitive(((Expr.OperatorCall) condition).operator())) {
                 return List.of();
             }
             equalities.add(clause);

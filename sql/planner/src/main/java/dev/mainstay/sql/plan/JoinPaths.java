@@ -1,6 +1,5 @@
 package dev.mainstay.sql.plan;
 
-import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
@@ -11,10 +10,6 @@ import java.util.List;
 /// Creates the paths that join two relations: nested loops, merge joins, and hash joins with either
 /// side hashed. PostgreSQL's counterpart is `joinpath.c`.
 final class JoinPaths {
-
-    /// With more tables, a join is not parameterized by other tables' rows if it can run without
-    /// them: the number of such paths grows with a high power of the number of tables.
-    private static final int PARAMETERIZED_TABLES_MAX = 16;
 
     /// A nested loop that could be a hash join is costed with at least so many rows, because low
     /// estimates are often wrong.
@@ -30,8 +25,15 @@ final class JoinPaths {
     private final Costs costs;
     private final UsefulOrders useful;
     private final LoopCaching caching;
+    private final JoinInputs inputs;
 
-    JoinPaths(JoinGraph graph, JoinRules rules, Selectivity selectivity, UsefulOrders useful) {
+    JoinPaths(
+            JoinGraph graph,
+            JoinRules rules,
+            Selectivity selectivity,
+            UsefulOrders useful,
+            List<JoinRelation> tables) {
+        this.inputs = new JoinInputs(tables);
         this.graph = graph;
         this.rules = rules;
         this.selectivity = selectivity;
@@ -111,8 +113,9 @@ final class JoinPaths {
             JoinRelation b,
             JoinRules.Choice choice,
             List<Clause> clauses) {
-        var left = choice.isReversed() ? b : a;
-        var right = choice.isReversed() ? a : b;
+        long sources = rules.sources(result.tables, graph.tables);
+        var left = inputs.limited(choice.isReversed() ? b : a, result.tables, sources);
+        var right = inputs.limited(choice.isReversed() ? a : b, result.tables, sources);
         var join = choice.join();
         var kind = join == null ? Query.JoinKind.INNER : join.kind;
         if (kind == Query.JoinKind.INNER) {
@@ -180,7 +183,12 @@ final class JoinPaths {
         }
         var compared = new ArrayList<Expr>();
         for (var equality : join.equalities) {
-            compared.add(equality.operand(TableSets.contains(join.right, equality.left) ? 0 : 1));
+            if (OperatorFamilies.equalityFamily(
+                            ((Expr.OperatorCall) equality.expression).operator())
+                    != 0) {
+                compared.add(
+                        equality.operand(TableSets.contains(join.right, equality.left) ? 0 : 1));
+            }
         }
         return Uniqueness.isUnique(scan.table(), compared);
     }
@@ -253,11 +261,7 @@ final class JoinPaths {
 
     /// Returns whether a join path with this parameterization is worth creating.
     private boolean isUsefulParameterization(Task task, Path left, Path right, long requiredOuter) {
-        if (requiredOuter != 0
-                && Long.bitCount(graph.tables) > PARAMETERIZED_TABLES_MAX
-                && task.result().cheapest() != null) {
-            return false;
-        }
+
         return requiredOuter == 0
                 || TableSets.contains(task.sources(), requiredOuter)
                 || TableSets.overlap(right.requiredOuter(), left.tables())
@@ -405,8 +409,7 @@ final class JoinPaths {
 
     static boolean isHashable(Clause clause, long left, long right) {
         return clause.joins(left, right)
-                && BuiltInOperators.get(((Expr.OperatorCall) clause.expression).operator())
-                        .canHash()
+                && HashedOperators.canHash(((Expr.OperatorCall) clause.expression).operator())
                 && !VolatilityCheck.isVolatile(clause.expression);
     }
 

@@ -2,7 +2,10 @@ package dev.mainstay.sql.plan;
 
 import dev.mainstay.sql.query.Query;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -18,27 +21,37 @@ final class JoinSearch {
     private final JoinGraph graph;
     private final JoinRules rules;
     private final JoinPaths paths;
+    private final List<JoinRelation> tables;
     private final Map<Long, JoinRelation> relations = new HashMap<>();
 
-    JoinSearch(JoinGraph graph, Selectivity selectivity, UsefulOrders useful) {
+    /// The joins that [#greedy] has chosen.
+    private final List<JoinRelation> chosen = new ArrayList<>();
+
+    JoinSearch(
+            JoinGraph graph,
+            Selectivity selectivity,
+            UsefulOrders useful,
+            List<JoinRelation> tables) {
+        this.tables = tables;
         this.graph = graph;
         this.rules = new JoinRules(graph.outerJoins);
-        this.paths = new JoinPaths(graph, rules, selectivity, useful);
+        this.paths = new JoinPaths(graph, rules, selectivity, useful, tables);
     }
 
-    JoinRelation search(List<JoinRelation> tables, JoinTree tree) {
+    JoinRelation search(JoinTree tree) {
         for (var table : tables) {
             relations.put(table.tables, table);
         }
         JoinRelation found = null;
         if (tables.size() <= EXHAUSTIVE_TABLES_MAX) {
-            found = allOrders(tables);
+            found = allOrders();
         } else {
-            found = greedy(tables);
+            found = greedy();
             var ordered = tables.stream().filter(JoinRelation::hasOrder).limit(CHAINS_MAX).toList();
-            for (var first : ordered.isEmpty() ? List.of(tables.getFirst()) : ordered) {
-                chain(first, tables);
-            }
+            var firsts =
+                    new LinkedHashSet<>(ordered.isEmpty() ? List.of(tables.getFirst()) : ordered);
+            firsts.add(Collections.min(tables, Comparator.comparingDouble(table -> table.rows)));
+            firsts.forEach(this::chain);
         }
         found = found == null ? asWritten(tree) : found;
         if (found == null) {
@@ -47,7 +60,7 @@ final class JoinSearch {
         return found;
     }
 
-    private @Nullable JoinRelation allOrders(List<JoinRelation> tables) {
+    private @Nullable JoinRelation allOrders() {
         var levels = new ArrayList<List<JoinRelation>>();
         levels.add(tables);
         for (int size = 2; size <= tables.size(); size++) {
@@ -126,28 +139,31 @@ final class JoinSearch {
     }
 
     /// Repeatedly joins the pair with the cheapest result. Returns null at a dead end.
-    private @Nullable JoinRelation greedy(List<JoinRelation> tables) {
+    private @Nullable JoinRelation greedy() {
         var left = new ArrayList<>(tables);
         while (left.size() > 1) {
-            JoinRelation best = null;
-            for (int i = 0; i < left.size(); i++) {
-                for (int j = i + 1; j < left.size(); j++) {
-                    best = better(best, left.get(i), left.get(j), false);
-                }
-            }
-            for (int i = 0; best == null && i < left.size(); i++) {
-                for (int j = i + 1; j < left.size(); j++) {
-                    best = better(best, left.get(i), left.get(j), true);
-                }
-            }
+            var best = cheapestPair(left, false);
+            best = best == null ? cheapestPair(left, true) : best;
             if (best == null) {
                 return null;
             }
             long joined = best.tables;
             left.removeIf(relation -> TableSets.contains(joined, relation.tables));
             left.add(best);
+            chosen.add(best);
         }
         return left.getFirst();
+    }
+
+    private @Nullable JoinRelation cheapestPair(
+            List<JoinRelation> sides, boolean allowsCrossJoins) {
+        JoinRelation best = null;
+        for (int i = 0; i < sides.size(); i++) {
+            for (int j = i + 1; j < sides.size(); j++) {
+                best = better(best, sides.get(i), sides.get(j), allowsCrossJoins);
+            }
+        }
+        return best;
     }
 
     private @Nullable JoinRelation better(
@@ -170,28 +186,37 @@ final class JoinSearch {
     /// Joins the other tables to `first` one by one, the most selective first. Unlike [#greedy],
     /// this order lets nested loops keep the first table's order and stop early. The paths are
     /// added to those of the whole join, unless the chain meets a dead end.
-    private void chain(JoinRelation first, List<JoinRelation> tables) {
+    private void chain(JoinRelation first) {
         var joined = first;
         while (joined != null && joined.tables != graph.tables) {
-            JoinRelation best = null;
-            double least = 0;
-            for (var table : tables) {
-                var choice =
-                        TableSets.overlap(joined.tables, table.tables)
-                                        || !graph.areConnected(joined.tables, table.tables)
-                                ? null
-                                : rules.choose(joined.tables, table.tables);
-                if (choice != null) {
-                    double rows =
-                            rows(joined, table, choice, graph.between(joined.tables, table.tables));
-                    if (best == null || rows < least) {
-                        best = table;
-                        least = rows;
-                    }
+            var next = mostSelective(joined, tables, false);
+            // The right side of an outer join must come as a whole.
+            next = next == null ? mostSelective(joined, chosen, false) : next;
+            next = next == null ? mostSelective(joined, tables, true) : next;
+            joined = next == null ? null : join(joined, next);
+        }
+    }
+
+    private @Nullable JoinRelation mostSelective(
+            JoinRelation joined, List<JoinRelation> others, boolean allowsCrossJoins) {
+        JoinRelation best = null;
+        double least = 0;
+        for (var other : others) {
+            boolean isCandidate =
+                    !TableSets.overlap(joined.tables, other.tables)
+                            && (allowsCrossJoins
+                                    || graph.areConnected(joined.tables, other.tables));
+            var choice = isCandidate ? rules.choose(joined.tables, other.tables) : null;
+            if (choice != null) {
+                double rows =
+                        rows(joined, other, choice, graph.between(joined.tables, other.tables));
+                if (best == null || rows < least) {
+                    best = other;
+                    least = rows;
                 }
             }
-            joined = best == null ? null : join(joined, best);
         }
+        return best;
     }
 
     /// Joins in the statement's own order, which is always legal. Returns null if the tree has no

@@ -24,7 +24,12 @@ sealed interface JoinTree {
             JoinTree right,
             List<Condition> conditions,
             boolean isNullable)
-            implements JoinTree {}
+            implements JoinTree {
+
+        Outer withSides(JoinTree newLeft, JoinTree newRight) {
+            return new Outer(kind, newLeft, newRight, conditions, isNullable);
+        }
+    }
 
     /// A condition as written. It is preprocessed lazily, once all subqueries that it can reference
     /// are merged.

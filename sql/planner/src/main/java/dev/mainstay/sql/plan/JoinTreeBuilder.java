@@ -37,7 +37,7 @@ final class JoinTreeBuilder {
 
     JoinTree items(NameScope scope, boolean isNullable) {
         var items = new ArrayList<JoinTree>(scope.query.from.size());
-        for (var item : scope.query.from) {
+        for (var item : scope.equals(level.scope) ? level.wideJoins.from() : scope.query.from) {
             items.add(item(item, scope, isNullable));
         }
         return items.size() == 1 ? items.getFirst() : new JoinTree.Inner(items, List.of());
@@ -128,7 +128,8 @@ final class JoinTreeBuilder {
                 || level.planning.expansion.isTooLarge(query, scope)
                 || LateralChecks.referencesOutside(query, join)
                 || LateralChecks.referencesBesidesWhere(query)
-                || TableReferences.of(query, scope).isVolatile()) {
+                || TableReferences.of(query, scope).isVolatile()
+                || !reserve(query)) {
             return null;
         }
         var inner = level.merge(query, scope);
@@ -146,9 +147,11 @@ final class JoinTreeBuilder {
         return switch (member.entry()) {
             case RangeEntry.Subquery e
                     when !level.isBarrier(entry)
+                            && !level.wideJoins.isPart(entry)
                             && canMerge(e.query(), e.isLateral(), isNullable)
                             && !level.planning.expansion.isTooLarge(e.query(), member.scope())
-                            && !(e.isLateral() && crossesOuterJoin(e.query(), member.scope())) ->
+                            && !(e.isLateral() && crossesOuterJoin(e.query(), member.scope()))
+                            && reserve(e.query()) ->
                     merge(entry, e.query(), member.scope(), isNullable);
             case RangeEntry.CteReference e -> {
                 var defining = member.scope().up(e.levelsUp());
@@ -157,7 +160,8 @@ final class JoinTreeBuilder {
                     yield new JoinTree.Leaf(entry);
                 }
                 if (canMerge(query, false, isNullable)
-                        && !level.planning.expansion.isTooLarge(query, defining)) {
+                        && !level.planning.expansion.isTooLarge(query, defining)
+                        && reserve(query)) {
                     yield merge(entry, query, defining, isNullable);
                 }
                 level.replace(entry, CtePlanner.asSubquery(e, query), defining);
@@ -165,6 +169,11 @@ final class JoinTreeBuilder {
             }
             default -> new JoinTree.Leaf(entry);
         };
+    }
+
+    /// Takes room for the tables of a subquery, which replace its own entry.
+    private boolean reserve(Query subquery) {
+        return level.wideJoins.reserve(WideJoins.tables(subquery.from) - 1);
     }
 
     private boolean crossesOuterJoin(Query lateral, NameScope scope) {

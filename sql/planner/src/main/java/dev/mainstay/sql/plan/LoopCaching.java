@@ -70,8 +70,9 @@ final class LoopCaching {
         double distinct =
                 distinctKeys.computeIfAbsent(right, _ -> distinctKeys(table, right.applied()));
         double keys = -distinct * Math.expm1(-runs / distinct);
-        double misses = keys / runs;
-        if (misses > MISSES_MAX || keys * Math.max(1, cost.rows()) > CACHED_ROWS_MAX) {
+        double cachedShare = Math.min(1, CACHED_ROWS_MAX / (keys * Math.max(1, cost.rows())));
+        double misses = 1 - (1 - keys / runs) * cachedShare;
+        if (misses > MISSES_MAX) {
             return right;
         }
         double total = misses * cost.total() + Costs.OPERATOR * (2 + cost.rows());

@@ -26,16 +26,34 @@ final class NameScope {
     /// The id of each recursive CTE's union, which its self-reference reads.
     final Map<String, Integer> workTables = new HashMap<>();
 
+    /// Whether references pass this scope without counting it: see [#aroundPart].
+    private boolean isSkipped;
+
     NameScope(QueryLevel level, Query query, @Nullable NameScope parent, int offset) {
         this.level = level;
         this.query = query;
-        this.parent = parent;
         this.offset = offset;
+        var whole = parent != null && parent.isSkipped ? parent.parent : null;
+        this.parent = whole == null ? parent : whole.parent;
+        if (whole != null) {
+            ctePlans.putAll(whole.ctePlans);
+            inlined.putAll(whole.inlined);
+            workTables.putAll(whole.workTables);
+        }
+    }
+
+    /// Returns the scope around a part of this query that [WideJoins] plans as a subquery. The part
+    /// was written in this query, so it has the same CTEs and the same enclosing queries.
+    NameScope aroundPart() {
+        var around = new NameScope(level, query, this, offset);
+        around.isSkipped = true;
+        return around;
     }
 
     NameScope up(int levels) {
         var scope = this;
-        for (int i = 0; i < levels; i++) {
+        // Neither a skipped scope counts, nor the whole query, which is its parent.
+        for (int i = isSkipped ? -2 : 0; i < levels; i++) {
             if (scope.parent == null) {
                 throw new IllegalStateException("no query around the outermost one");
             }

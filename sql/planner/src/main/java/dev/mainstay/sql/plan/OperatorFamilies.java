@@ -136,6 +136,12 @@ final class OperatorFamilies {
         return 0;
     }
 
+    /// Returns whether the operator is an equality by which either side could also be grouped.
+    static boolean isTransitive(int operator) {
+        return equalityFamily(operator) != 0
+                || (isEquality(operator) && !CollatedOperators.isDeterministic(operator));
+    }
+
     /// Returns the equality operator whose two inputs both have this operator's left, or right,
     /// type.
     static int sameType(int equality, boolean isLeft) {

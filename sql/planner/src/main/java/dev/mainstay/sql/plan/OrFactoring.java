@@ -14,8 +14,6 @@ import org.jspecify.annotations.Nullable;
 /// (b OR c)`, and `a` may then use an index. PostgreSQL's counterpart is `find_duplicate_ors`.
 final class OrFactoring {
 
-    private static final int PAGING_BRANCHES_MAX = 8;
-
     private OrFactoring() {}
 
     static Expr factor(Expr condition) {
@@ -53,7 +51,7 @@ final class OrFactoring {
     /// Returns the `a >= 1` that follows from `a > 1 OR (a = 1 AND b > 2)`, which is how many
     /// programs ask for the next page. Returns null for other branches.
     private static @Nullable Expr sharedBound(List<Expr> branches) {
-        for (var branch : branches.size() <= PAGING_BRANCHES_MAX ? branches : List.<Expr>of()) {
+        for (var branch : branches) {
             if (branch instanceof Expr.OperatorCall strict
                     && strict.kind() == OperatorForm.PLAIN
                     && strict.arguments().size() == 2

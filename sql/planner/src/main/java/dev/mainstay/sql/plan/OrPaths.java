@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -17,8 +19,11 @@ final class OrPaths {
     private static final int EXCLUSIVE_BRANCHES_MAX = 8;
 
     /// Of a table's conditions, only so many ORs are tried, and only so many other conditions may
-    /// help to bound the index scan of a branch.
+    /// help to bound the index scan of a branch. Those on indexed columns are preferred.
     private static final int CONDITIONS_TRIED_MAX = 16;
+
+    /// A condition with more nodes is not repeated in each branch of a long OR.
+    private static final int REPEATED_NODES_MAX = 256;
 
     private final IndexPaths paths;
     private final BaseTable table;
@@ -92,12 +97,45 @@ final class OrPaths {
         return condition instanceof Expr.Bool e && e.kind() == Expr.BoolKind.OR;
     }
 
-    private static List<Clause> ors(List<Clause> clauses) {
-        return clauses.stream()
-                .filter(clause ->
-                        isOr(clause.expression) && !VolatilityCheck.isVolatile(clause.expression))
-                .limit(CONDITIONS_TRIED_MAX)
-                .toList();
+    private List<Clause> ors(List<Clause> clauses) {
+        return tried(
+                clauses,
+                clause ->
+                        isOr(clause.expression) && !VolatilityCheck.isVolatile(clause.expression));
+    }
+
+    private List<Clause> tried(List<Clause> clauses, Predicate<Clause> test) {
+        var found = clauses.stream().filter(test).toList();
+        return found.size() <= CONDITIONS_TRIED_MAX
+                ? found
+                : found.stream()
+                        .filter(clause -> mayBound(clause.expression))
+                        .limit(CONDITIONS_TRIED_MAX)
+                        .toList();
+    }
+
+    private boolean mayBound(Expr condition) {
+        if (condition instanceof Expr.Bool e) {
+            return isOr(e)
+                    ? e.arguments().stream().allMatch(this::mayBound)
+                    : e.arguments().stream().anyMatch(this::mayBound);
+        }
+        return ExprTree.contains(condition, this::isIndexed);
+    }
+
+    /// Returns whether the expression is a column of an index, or a part of its predicate.
+    private boolean isIndexed(Expr expression) {
+        return indexes.stream()
+                .anyMatch(index ->
+                        IntStream.range(0, index.expressions().size())
+                                        .anyMatch(i -> index.isKey(expression, i))
+                                || Simplifier.conjuncts(index.predicate()).contains(expression));
+    }
+
+    private static boolean hasLongOr(Expr condition) {
+        return condition instanceof Expr.Bool e
+                && ((isOr(e) && e.arguments().size() > EXCLUSIVE_BRANCHES_MAX)
+                        || e.arguments().stream().anyMatch(OrPaths::hasLongOr));
     }
 
     private static List<Expr> branches(Clause either) {
@@ -107,9 +145,9 @@ final class OrPaths {
     private Path.@Nullable IndexOr path(Clause either, List<Clause> all) {
         var others = new ArrayList<>(all);
         others.remove(either);
-        return branches(either).size() <= EXCLUSIVE_BRANCHES_MAX
-                ? exclusive(either, others, table.columns)
-                : overlapping(either, others);
+        return hasLongOr(either.expression)
+                ? overlapping(either, others)
+                : exclusive(either, others, table.columns);
     }
 
     /// Returns a path in which each branch excludes the rows of the earlier branches.
@@ -139,9 +177,10 @@ final class OrPaths {
                 Stream.concat(
                                 // No branch may see a row before the policies do.
                                 others.stream().filter(clause -> clause.isPolicy),
-                                others.stream()
-                                        .filter(clause -> !clause.isPolicy && isSmall(clause))
-                                        .limit(CONDITIONS_TRIED_MAX))
+                                tried(
+                                        others,
+                                        clause -> !clause.isPolicy && isSmall(clause.expression))
+                                        .stream())
                         .toList();
         var parts = new ArrayList<Path>();
         for (var branch : branches(either)) {
@@ -160,22 +199,36 @@ final class OrPaths {
         return new Path.IndexOr(table, parts, true, rest, List.of(), 0, cost);
     }
 
-    /// Returns whether the condition only compares or tests columns, constants and parameters.
-    private static boolean isSmall(Clause clause) {
-        return switch (clause.expression) {
-            case Expr.OperatorCall call ->
-                    !VolatilityCheck.isVolatile(call)
-                            && call.arguments().stream().allMatch(OrPaths::isLeaf);
-            case Expr.NullTest test -> isLeaf(test.argument());
-            default -> isLeaf(clause.expression);
-        };
+    /// Returns whether the condition only compares or tests columns and values that are known
+    /// before the scan.
+    private boolean isSmall(Expr condition) {
+        var operands =
+                switch (condition) {
+                    case Expr.OperatorCall call -> call.arguments();
+                    case Expr.ScalarArrayCall call when isIndexed(call.scalar()) ->
+                            List.of(call.array());
+                    case Expr.NullTest test -> List.of(test.argument());
+                    case Expr.Bool not when not.kind() == Expr.BoolKind.NOT -> not.arguments();
+                    default -> List.of(condition);
+                };
+        return !VolatilityCheck.isVolatile(condition)
+                && Expansion.nodes(condition) <= REPEATED_NODES_MAX
+                && operands.stream().allMatch(this::isLeaf);
     }
 
-    private static boolean isLeaf(Expr expression) {
-        var inner = Simplifier.withoutRelabel(expression);
-        return inner instanceof Expr.Var
-                || inner instanceof Expr.Const
-                || inner instanceof Expr.Param;
+    private boolean isLeaf(Expr expression) {
+        return Simplifier.withoutRelabel(expression) instanceof Expr.Var
+                || isKeyOfAllRows(expression)
+                || (!TableSets.overlap(table.level.bits(expression), table.bit)
+                        && PushedCondition.canPush(expression));
+    }
+
+    /// Returns whether an index has computed the expression for all rows, so that it needs no
+    /// guard.
+    private boolean isKeyOfAllRows(Expr expression) {
+        return indexes.stream()
+                .anyMatch(index ->
+                        index.predicate() == null && index.expressions().contains(expression));
     }
 
     private Clause filter(Expr condition) {
@@ -228,10 +281,11 @@ final class OrPaths {
         for (var either : ors(conditions)) {
             var rest = new ArrayList<>(filters);
             rest.remove(either);
+            // The OR around a long one overlaps too, so all its branches produce the row's key.
             var nested =
-                    branches(either).size() <= EXCLUSIVE_BRANCHES_MAX
-                            ? exclusive(either, rest, columns)
-                            : null;
+                    hasLongOr(either.expression)
+                            ? overlapping(either, rest)
+                            : exclusive(either, rest, columns);
             if (nested != null) {
                 found.add(nested);
             }

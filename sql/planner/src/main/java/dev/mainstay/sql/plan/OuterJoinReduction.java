@@ -151,7 +151,7 @@ final class OuterJoinReduction {
                 }
                 yield needsRight
                         ? left(outer, right, left, present, absent)
-                        : with(outer, reduce(left, 0, List.of()), reduce(right, 0, List.of()));
+                        : outer.withSides(reduce(left, 0, List.of()), reduce(right, 0, List.of()));
             }
             case LEFT ->
                     needsRight
@@ -159,25 +159,19 @@ final class OuterJoinReduction {
                             : left(outer, left, right, present, absent);
             case SEMI -> {
                 long needed = strictness.nonNullableTables(JoinTree.parts(outer.conditions()));
-                yield with(
-                        outer,
-                        reduce(left, present | needed, absent),
-                        reduce(right, needed, List.of()));
+                yield outer.withSides(
+                        reduce(left, present | needed, absent), reduce(right, needed, List.of()));
             }
             default -> {
                 long needed = strictness.nonNullableTables(JoinTree.parts(outer.conditions()));
-                yield with(outer, reduce(left, present, absent), reduce(right, needed, List.of()));
+                yield outer.withSides(
+                        reduce(left, present, absent), reduce(right, needed, List.of()));
             }
         };
     }
 
     private static JoinTree.Inner joined(JoinTree.Outer outer) {
         return new JoinTree.Inner(List.of(outer.left(), outer.right()), outer.conditions());
-    }
-
-    private static JoinTree with(JoinTree.Outer outer, JoinTree left, JoinTree right) {
-        return new JoinTree.Outer(
-                outer.kind(), left, right, outer.conditions(), outer.isNullable());
     }
 
     private JoinTree left(

@@ -13,6 +13,8 @@ import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.Zone;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -211,6 +213,7 @@ public final class PartitionPruning {
             var points = part.points;
             if (points == null || isTooMany(prefixes.size(), points)) {
                 next = part;
+                boundByPoints(parts.indexOf(part), part);
                 break;
             }
             prefixes =
@@ -224,6 +227,22 @@ public final class PartitionPruning {
             map.addBetween(cut(prefix, next.lower, false), cut(prefix, next.upper, true), found);
         }
         return found;
+    }
+
+    /// Narrows a part's range to the least and the greatest of its listed values.
+    private void boundByPoints(int position, Allowed part) {
+        var points = part.points;
+        if (points != null) {
+            Comparator<Object> order = (a, b) -> map.order().compare(position, a, b);
+            part.lower =
+                    tighter(position, part.lower, new End(Collections.min(points, order), true), 1);
+            part.upper =
+                    tighter(
+                            position,
+                            part.upper,
+                            new End(Collections.max(points, order), true),
+                            -1);
+        }
     }
 
     private static Cut cut(List<Object> prefix, @Nullable End end, boolean isUpper) {

@@ -23,7 +23,10 @@ final class PlannerState {
     /// Whether a query is being planned a second time, for [SubqueryPaths] or [MinMaxByIndex].
     boolean isReplanning;
 
-    /// How many EXISTS were also planned as a hashed IN.
+    /// How many subqueries [SubqueryPaths] has planned again while `isReplanning` was set.
+    int nestedReplans;
+
+    /// How many EXISTS with further subqueries inside were also planned as a hashed IN.
     int hashedExists;
 
     final Expansion expansion = new Expansion();

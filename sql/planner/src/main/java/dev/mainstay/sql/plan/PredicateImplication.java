@@ -8,24 +8,40 @@ import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.plan.tree.IndexCondition.Strategy;
 import dev.mainstay.sql.query.ConditionEquality;
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.OperatorForm;
 import dev.mainstay.sql.type.EnumValue;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.Types;
-import java.util.ArrayList;
+import java.util.AbstractList;
+import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Proves by simple rules that some conditions imply another, for partial indexes. PostgreSQL's
 /// counterpart is `predtest.c`.
 final class PredicateImplication {
-    /// As in PostgreSQL, a longer array is not taken apart, because the work is quadratic.
+    /// Two longer arrays are compared as sets, because comparing all pairs of elements is
+    /// quadratic.
     private static final int ELEMENTS_MAX = 100;
 
     private PredicateImplication() {}
 
     static boolean follows(Expr condition, List<Expr> given) {
+        if (isLong(condition)
+                && given.stream()
+                        .anyMatch(
+                                known -> ExprTree.contains(known, PredicateImplication::isLong))) {
+            return given.stream().anyMatch(known -> followsAsSet(condition, known))
+                    || follows(
+                            condition,
+                            given.stream()
+                                    .filter(known ->
+                                            !ExprTree.contains(known, PredicateImplication::isLong))
+                                    .toList());
+        }
         var wanted = expanded(condition);
         if (wanted instanceof Expr.Bool e && e.kind() == Expr.BoolKind.AND) {
             return given.contains(condition)
@@ -37,6 +53,30 @@ final class PredicateImplication {
             return true;
         }
         return given.stream().anyMatch(known -> follows(condition, known));
+    }
+
+    private static boolean isLong(Expr condition) {
+        return elements(condition).size() > ELEMENTS_MAX;
+    }
+
+    /// Returns the constant elements of ANY or ALL; none for other conditions.
+    private static List<?> elements(Expr condition) {
+        return condition instanceof Expr.ScalarArrayCall call
+                        && call.array() instanceof Expr.Const known
+                        && known.value() instanceof PgArray array
+                ? Arrays.asList(array.elements())
+                : List.of();
+    }
+
+    private static boolean followsAsSet(Expr condition, Expr known) {
+        return condition instanceof Expr.ScalarArrayCall wanted
+                && known instanceof Expr.ScalarArrayCall have
+                && isLong(have)
+                && wanted.operator() == have.operator()
+                && wanted.isAll() == have.isAll()
+                && wanted.scalar().equals(have.scalar())
+                && new HashSet<Object>(elements(wanted.isAll() ? have : wanted))
+                        .containsAll(elements(wanted.isAll() ? wanted : have));
     }
 
     private static boolean follows(Expr condition, Expr known) {
@@ -71,25 +111,31 @@ final class PredicateImplication {
         }
         if (!(condition instanceof Expr.ScalarArrayCall call)
                 || !(call.array() instanceof Expr.Const known)
-                || !(known.value() instanceof PgArray array)
-                || array.elements().length > ELEMENTS_MAX) {
+                || !(known.value() instanceof PgArray array)) {
             return condition;
         }
-        var parts = new ArrayList<Expr>();
-        for (var element : array.elements()) {
-            var operands =
-                    List.of(
-                            call.scalar(),
-                            new Expr.Const(array.elementType().oid(), -1, element, 0));
-            parts.add(
-                    new Expr.OperatorCall(
-                            OperatorForm.PLAIN,
-                            call.operator(),
-                            call.function(),
-                            Oids.BOOL,
-                            operands,
-                            0));
-        }
+        // Most proofs end at the first element.
+        var parts =
+                new AbstractList<Expr>() {
+                    @Override
+                    public int size() {
+                        return array.elements().length;
+                    }
+
+                    @Override
+                    public Expr get(int index) {
+                        var element =
+                                new Expr.Const(
+                                        array.elementType().oid(), -1, array.elements()[index], 0);
+                        return new Expr.OperatorCall(
+                                OperatorForm.PLAIN,
+                                call.operator(),
+                                call.function(),
+                                Oids.BOOL,
+                                List.of(call.scalar(), element),
+                                0);
+                    }
+                };
         return new Expr.Bool(call.isAll() ? Expr.BoolKind.AND : Expr.BoolKind.OR, parts, 0);
     }
 

@@ -3,6 +3,7 @@ package dev.mainstay.sql.plan;
 import dev.mainstay.sql.function.CollatedOperators;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
+import dev.mainstay.sql.query.OperatorForm;
 import dev.mainstay.sql.query.Query;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -31,10 +32,7 @@ final class Pushdown {
     }
 
     void take(List<PushedCondition> conditions) {
-        if (query.limit != null
-                || query.offset != null
-                || query.groupingSets.size() > 1
-                || mergesUnequalTexts(query)) {
+        if (query.limit != null || query.offset != null || query.groupingSets.size() > 1) {
 
             return;
         }
@@ -46,17 +44,46 @@ final class Pushdown {
         }
     }
 
-    private static boolean mergesUnequalTexts(Query query) {
-        return mergesUnequalTexts(query.groupBy)
-                || mergesUnequalTexts(query.distinct)
-                || query.windows.stream()
-                        .anyMatch(window -> mergesUnequalTexts(window.partitionBy()));
+    private boolean splitsGroups(Expr condition, List<Query.GroupClause> keys) {
+        for (var key : keys) {
+            for (int i = 0;
+                    !CollatedOperators.isDeterministic(key.equality()) && i < targets.size();
+                    i++) {
+                if (query.targets.get(i).group() == key.group()
+                        && splitsGroups(condition, targets.get(i), key.equality())) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
-    /// Returns whether a key has a nondeterministic collation, so that a condition on the key could
-    /// split a group.
-    static boolean mergesUnequalTexts(List<Query.GroupClause> keys) {
-        return keys.stream().anyMatch(key -> !CollatedOperators.isDeterministic(key.equality()));
+    /// Returns whether a condition could tell values of a key apart that a nondeterministic
+    /// collation finds equal. Only a comparison under that collation is known not to.
+    static boolean splitsGroups(Expr condition, Expr key, int equality) {
+        if (CollatedOperators.isDeterministic(equality)) {
+            return false;
+        }
+        var bare = Simplifier.withoutRelabel(key);
+        int operator =
+                switch (condition) {
+                    case Expr.OperatorCall call when call.kind() == OperatorForm.PLAIN ->
+                            call.operator();
+                    case Expr.ScalarArrayCall call -> call.operator();
+                    default -> 0;
+                };
+        boolean agrees =
+                OperatorFamilies.of(equality).stream()
+                        .anyMatch(member ->
+                                OperatorFamilies.strategy(operator, member.family()) != 0);
+        boolean[] splits = {condition.equals(bare)};
+        ExprTree.each(
+                condition,
+                child ->
+                        splits[0] |=
+                                !(agrees && Simplifier.withoutRelabel(child).equals(bare))
+                                        && splitsGroups(child, key, equality));
+        return splits[0];
     }
 
     /// A condition must drop whole partitions and whole sets of duplicates, or none of them.
@@ -70,11 +97,14 @@ final class Pushdown {
                                 || ExprTree.contains(column, p -> p instanceof Expr.SubPlan))) {
             return false;
         }
-        if (query.isDistinctOn && !isOver(condition, query.distinct)) {
+        var own = condition.over(results);
+        if (splitsGroups(own, query.distinct)
+                || (query.isDistinctOn && !isOver(condition, query.distinct))) {
             return false;
         }
         for (var window : query.windows) {
-            if (!isOver(condition, window.partitionBy())) {
+            if (!isOver(condition, window.partitionBy())
+                    || splitsGroups(own, window.partitionBy())) {
                 return false;
             }
         }
@@ -94,22 +124,22 @@ final class Pushdown {
     }
 
     /// Moves HAVING conditions that reference only group keys to WHERE.
-    static void moveDown(Query query, List<Expr> having, List<Expr> where) {
-        if (query.groupBy.isEmpty()
-                || query.groupingSets.size() > 1
-                || mergesUnequalTexts(query.groupBy)) {
+    void moveDown() {
+        if (query.groupBy.isEmpty() || query.groupingSets.size() > 1) {
             return;
         }
         having.removeIf(condition -> {
             boolean canMove =
-                    !ExprTree.contains(
-                            condition,
-                            part ->
-                                    part instanceof Expr.AggregateCall
-                                            || part instanceof Expr.Grouping
-                                            || (part instanceof Expr.SubPlan subquery
-                                                    && !PushedCondition.isInitPlan(subquery))
-                                            || VolatilityCheck.isVolatileItself(part));
+                    !splitsGroups(condition, query.groupBy)
+                            && !ExprTree.contains(
+                                    condition,
+                                    part ->
+                                            part instanceof Expr.AggregateCall
+                                                    || part instanceof Expr.Grouping
+                                                    || (part instanceof Expr.SubPlan subquery
+                                                            && !PushedCondition.isInitPlan(
+                                                                    subquery))
+                                                    || VolatilityCheck.isVolatileItself(part));
             if (canMove) {
                 where.add(condition);
             }

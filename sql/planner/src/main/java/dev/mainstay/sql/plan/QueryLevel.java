@@ -58,6 +58,7 @@ final class QueryLevel {
     @Nullable Expr leadingRows;
 
     final SortOrders orders = new SortOrders();
+    final WideJoins wideJoins = new WideJoins(this);
 
     final PolicyConditions policies = new PolicyConditions(this);
     final VirtualColumnValues virtualColumns = new VirtualColumnValues(this);
@@ -149,6 +150,10 @@ final class QueryLevel {
     /// Resolves a virtual column, or that of a join or merged subquery, to its expression, and any
     /// other to itself.
     Expr column(Expr.Var column) {
+        var exported = wideJoins.export(column);
+        if (exported != null) {
+            return exported;
+        }
         if (column.entry() <= members.size()
                 && member(column.entry()).entry() instanceof RangeEntry.Table table) {
             return virtualColumns.of(column, table);
@@ -281,7 +286,9 @@ final class QueryLevel {
             place = tables.size();
             if (place >= TableSets.TABLES_MAX) {
                 throw SqlException.unsupported(
-                        "a join of more than " + TableSets.TABLES_MAX + " tables");
+                        "a join of more than "
+                                + TableSets.TABLES_MAX
+                                + " tables that are locked or LATERAL");
             }
             tables.add(entry);
         }

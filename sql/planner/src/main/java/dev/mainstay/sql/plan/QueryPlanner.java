@@ -161,7 +161,7 @@ final class QueryPlanner {
         pushdown.take(level.pushed);
         pushdown.having.addAll(
                 Simplifier.conjuncts(source.preparer.forOutput().optional(query.having)));
-        Pushdown.moveDown(query, pushdown.having, pushdown.where);
+        pushdown.moveDown();
         source.restrict(pushdown.where);
         var having = pushdown.having.isEmpty() ? null : Simplifier.conjunction(pushdown.having);
         var needed = new ArrayList<>(targets);
@@ -343,7 +343,9 @@ final class QueryPlanner {
             return step;
         }
         var ties = SortPlanner.resolved(step, order);
-        var cost = costs.limited(step.plan().cost(), offset, limit);
+        var cost =
+                costs.limited(
+                        step.plan().cost(), offset, limit, IndexPaths.savedBySkipping(step.plan()));
         var top = top();
         var input = top == null ? step.plan() : SortPlanner.bounded(step.plan(), top);
         return step.with(new Plan.Limit(input, offset, limit, ties, cost));

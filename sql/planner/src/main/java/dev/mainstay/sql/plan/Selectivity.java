@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Estimates the fraction of rows that conditions keep, like PostgreSQL's `clausesel.c` and with
@@ -31,7 +32,7 @@ final class Selectivity {
 
     private static final double DEFAULT_ELEMENTS = 10;
 
-    /// The elements of a longer array are not looked up in the statistics one by one.
+    /// Of a longer array, only a sample of so many elements is looked up in the statistics.
     private static final int ESTIMATED_ELEMENTS_MAX = 100;
 
     private final ColumnEstimates estimates;
@@ -318,29 +319,26 @@ final class Selectivity {
 
     /// Estimates the fraction of rows whose value is an element of the array.
     private double listed(Expr.ScalarArrayCall call) {
-        if (call.array() instanceof Expr.Const known
-                && known.value() instanceof PgArray array
-                && array.elements().length <= ESTIMATED_ELEMENTS_MAX) {
-            double sum = 0;
-            for (var element : array.elements()) {
-                sum +=
-                        equal(
-                                call.scalar(),
-                                new Expr.Const(array.elementType().oid(), -1, element, 0));
-            }
-            return Math.min(1, sum);
+        if (call.array() instanceof Expr.Const known && known.value() instanceof PgArray array) {
+            return listed(
+                    call.scalar(),
+                    array.elements().length,
+                    i -> new Expr.Const(array.elementType().oid(), -1, array.elements()[i], 0));
         }
-        if (call.array() instanceof Expr.ArrayOf array
-                && !array.isNested()
-                && array.elements().size() <= ESTIMATED_ELEMENTS_MAX) {
-            return Math.min(
-                    1,
-                    array.elements().stream()
-                            .mapToDouble(element -> equal(call.scalar(), element))
-                            .sum());
+        if (call.array() instanceof Expr.ArrayOf array && !array.isNested()) {
+            return listed(call.scalar(), array.elements().size(), array.elements()::get);
         }
         estimates.noteUnknownValue(call.scalar());
         return Math.min(1, elements(call.array()) / estimates.distinct(call.scalar()));
+    }
+
+    private double listed(Expr scalar, int count, IntFunction<Expr> elements) {
+        int sampled = Math.min(count, ESTIMATED_ELEMENTS_MAX);
+        double sum = 0;
+        for (long i = 0; i < sampled; i++) {
+            sum += equal(scalar, elements.apply((int) (i * count / sampled)));
+        }
+        return Math.min(1, sum * count / Math.max(1, sampled));
     }
 
     static double elements(@Nullable Expr array) {

@@ -129,7 +129,8 @@ final class SemiJoinConversion {
         if (seen.entries() == 0
                 || seen.isVolatile()
                 || TableReferences.of(from, scope).entries() != 0
-                || !TableSets.contains(level.bits(left), seen.entries())) {
+                || !TableSets.contains(level.bits(left), seen.entries())
+                || !level.wideJoins.reserve(WideJoins.tables(query.from))) {
             return null;
         }
         var inner = level.merge(query, scope);
@@ -184,7 +185,8 @@ final class SemiJoinConversion {
         var outside = TableReferences.of(test, scope);
         if (outside.entries() == 0
                 || outside.isVolatile()
-                || !TableSets.contains(level.bits(left), outside.entries())) {
+                || !TableSets.contains(level.bits(left), outside.entries())
+                || !level.wideJoins.reserve(1)) {
             return null;
         }
         int entry = level.add(link.query().asSubquery("ANY_subquery"), scope);

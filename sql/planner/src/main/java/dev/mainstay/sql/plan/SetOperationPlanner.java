@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 
 /// Plans UNION, INTERSECT and EXCEPT. PostgreSQL's counterpart is `prepunion.c`.
 final class SetOperationPlanner {
@@ -51,8 +52,11 @@ final class SetOperationPlanner {
     List<PlanDraft> plan(
             Query.SetOperation operation, List<Expr> targets, List<List<Expr.SortKey>> wanted) {
         var query = level.scope.query;
-        if (query.limit == null && query.offset == null && takesConditions(operation)) {
-            pushed = level.pushed;
+        if (query.limit == null && query.offset == null) {
+            pushed =
+                    level.pushed.stream()
+                            .filter(condition -> takes(operation, condition.over(targets), targets))
+                            .toList();
             pushed.forEach(condition -> condition.isTaken = true);
         }
         var result = plan(operation, wanted);
@@ -63,13 +67,19 @@ final class SetOperationPlanner {
                 result.steps(), step -> level.orders.adopt(step, result.orders(), targets));
     }
 
-    /// Returns whether the tree has no EXCEPT, into which PostgreSQL pushes no conditions either.
-    private static boolean takesConditions(Query.SetOperation operation) {
+    /// Returns whether a condition keeps duplicates together, and the tree has no EXCEPT, into
+    /// which PostgreSQL pushes no conditions either.
+    private static boolean takes(Query.SetOperation operation, Expr condition, List<Expr> columns) {
         return !(operation instanceof Query.SetOperation.Node node)
                 || (node.kind() != SetOperator.EXCEPT
-                        && !Pushdown.mergesUnequalTexts(node.groups())
-                        && takesConditions(node.left())
-                        && takesConditions(node.right()));
+                        && IntStream.range(0, node.groups().size())
+                                .noneMatch(i ->
+                                        Pushdown.splitsGroups(
+                                                condition,
+                                                columns.get(i),
+                                                node.groups().get(i).equality()))
+                        && takes(node.left(), condition, columns)
+                        && takes(node.right(), condition, columns));
     }
 
     /// Returns the cheapest plan for all rows of an operand.

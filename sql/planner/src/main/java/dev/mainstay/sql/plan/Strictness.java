@@ -40,6 +40,8 @@ final class Strictness {
                         }
                         case NOT -> strictTables(e.arguments().getFirst());
                     };
+            case Expr.ScalarArrayCall e when !e.isAll() && isStrict(e.function()) ->
+                    strictTables(e.scalar());
             case Expr.NullTest e -> e.isNot() && !e.isRow() ? strictTables(e.argument()) : 0;
             case Expr.BooleanTest e ->
                     (e.value() == null) == e.isNot() ? strictTables(e.argument()) : 0;

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// whenever its value is needed, unless its parameters are unchanged since the last run.
 final class SubPlanPlanner {
 
-    /// How many EXISTS of one statement are planned twice. Nested ones double the work at each
+    /// How many EXISTS with subqueries inside are planned twice, which doubles the work at each
     /// level.
     private static final int HASHED_EXISTS_MAX = 32;
 
@@ -24,9 +24,11 @@ final class SubPlanPlanner {
 
     private static final int CORRELATED_RUNS_MAX = Thresholds.of(Integer.MAX_VALUE, 2);
 
-    /// The hash table of an EXISTS is slow once it spills, so it is only for so many estimated
-    /// rows.
-    private static final double HASHED_EXISTS_ROWS_MAX = 200_000;
+    /// How many rows the hash table of an EXISTS is expected to hold before it spills.
+    private static final double UNSPILLED_ROWS = 200_000;
+
+    /// The cost of adding or looking up a spilled key.
+    private static final double SPILLED_KEY_COST = 0.5;
 
     /// The share of its rows that ANY or ALL is expected to read, as in PostgreSQL.
     private static final double COMPARED_FRACTION = 0.5;
@@ -40,7 +42,17 @@ final class SubPlanPlanner {
     }
 
     Expr plan(Expr.SubLink link, ExpressionPreprocessor preprocessor) {
-        var planned = subPlan(link, preprocessor);
+        var in =
+                link.kind() == Expr.SubLinkKind.ALL && link.test() instanceof Expr.OperatorCall call
+                        ? OperatorFamilies.negator(call)
+                        : null;
+        if (canHash(in)) {
+            // `<> ALL` is NOT IN.
+            return Simplifier.negated(
+                    plan(link.withKind(Expr.SubLinkKind.ANY).withTest(in), preprocessor));
+        }
+        int firstPlan = level.planning.subPlans.size();
+        var planned = subPlan(link, preprocessor, false);
         var test = planned.test();
         if (link.kind() == Expr.SubLinkKind.ROW_COMPARE
                 && test != null
@@ -49,7 +61,7 @@ final class SubPlanPlanner {
             return comparedWithFields(planned, test);
         }
         return link.kind() == Expr.SubLinkKind.EXISTS
-                ? withHashed(link, planned, preprocessor)
+                ? withHashed(link, planned, preprocessor, planned.plan() > firstPlan)
                 : planned;
     }
 
@@ -57,19 +69,27 @@ final class SubPlanPlanner {
     /// unknown, so the hash table is built only when the correlated runs have cost twice as much as
     /// it will. That is at most a few times the cost of the better choice.
     private Expr withHashed(
-            Expr.SubLink link, Expr.SubPlan correlated, ExpressionPreprocessor preprocessor) {
+            Expr.SubLink link,
+            Expr.SubPlan correlated,
+            ExpressionPreprocessor preprocessor,
+            boolean hasSubPlans) {
         var in =
                 correlated.isVolatile() || correlated.arguments().isEmpty()
                         ? null
                         : ExistsAsIn.of(link.query());
         var hashed =
-                in == null || level.planning.hashedExists++ >= HASHED_EXISTS_MAX
+                in == null || (hasSubPlans && level.planning.hashedExists++ >= HASHED_EXISTS_MAX)
                         ? null
-                        : subPlan(in, preprocessor);
-        if (hashed == null || !hashed.isHashed() || cost(hashed).rows() > HASHED_EXISTS_ROWS_MAX) {
+                        : subPlan(in, preprocessor, true);
+        if (hashed == null || !hashed.isHashed()) {
             return correlated;
         }
-        double filling = cost(hashed).total() + cost(hashed).rows() * Costs.TUPLE;
+        double rows = Math.max(1, cost(hashed).rows());
+        double spilling = SPILLED_KEY_COST * Math.max(0, 1 - UNSPILLED_ROWS / rows);
+        if (spilling > cost(correlated).total()) {
+            return correlated;
+        }
+        double filling = cost(hashed).total() + rows * (Costs.TUPLE + spilling);
         // An outer row without a partner pays for a whole run.
         double runs =
                 (2 * filling + HASHING_COST_MIN)
@@ -83,7 +103,9 @@ final class SubPlanPlanner {
         return level.planning.subPlans.get(subPlan.plan()).cost();
     }
 
-    private Expr.SubPlan subPlan(Expr.SubLink link, ExpressionPreprocessor preprocessor) {
+    /// @param isFilledOnce whether a hash table must serve the whole statement
+    private Expr.SubPlan subPlan(
+            Expr.SubLink link, ExpressionPreprocessor preprocessor, boolean isFilledOnce) {
         var test = preprocessor.optional(link.test());
         boolean isNested =
                 link.kind() == Expr.SubLinkKind.ARRAY
@@ -104,13 +126,15 @@ final class SubPlanPlanner {
                 };
         var arguments = inner.arguments();
         level.isVolatile |= inner.isVolatile;
-        boolean isHashed = isHashed(link, inner, test);
-        boolean isReadAgain = test != null && !isHashed;
+        boolean isHashed = isHashed(link, inner, test) && (!isFilledOnce || inner.isUncorrelated());
+        boolean isReadAgain = test != null && !isHashed && hasSameRows(inner);
         return new Expr.SubPlan(
                 isNested ? Expr.SubLinkKind.NESTED_ARRAY : link.kind(),
                 test,
                 level.planning.add(
-                        isReadAgain ? RowLockPlanner.runOnce(inner, step.plan()) : step.plan()),
+                        isReadAgain
+                                ? new Plan.Materialize(step.plan(), step.plan().cost())
+                                : step.plan()),
                 new ArrayList<>(arguments.keySet()),
                 new ArrayList<>(arguments.values()),
                 isHashed,
@@ -121,7 +145,15 @@ final class SubPlanPlanner {
     }
 
     private static boolean isHashed(Expr.SubLink link, QueryLevel inner, @Nullable Expr test) {
-        return inner.isUncorrelated() && link.kind() == Expr.SubLinkKind.ANY && canHash(test);
+        return hasSameRows(inner) && link.kind() == Expr.SubLinkKind.ANY && canHash(test);
+    }
+
+    /// Returns whether the subquery has the same rows for all rows of one run of this level.
+    private static boolean hasSameRows(QueryLevel inner) {
+        return inner.isUncorrelated()
+                || (inner.arguments().isEmpty()
+                        && !inner.isVolatile
+                        && !RowLockPlanner.hasLockingClause(inner.scope.query));
     }
 
     /// Rewrites `(a, b) > (SELECT x, y)` to compare with the fields of a row that is computed once,
@@ -173,7 +205,7 @@ final class SubPlanPlanner {
         for (var part : Simplifier.conjuncts(test)) {
             if (!(part instanceof Expr.OperatorCall call)
                     || call.kind() != OperatorForm.PLAIN
-                    || OperatorFamilies.equalityFamily(call.operator()) == 0
+                    || !HashedOperators.canHash(call.operator())
                     || !isCastColumn(call.arguments().getLast())
                     || ExprTree.contains(call.arguments().getFirst(), SubPlanPlanner::isColumn)) {
                 return false;
@@ -187,10 +219,15 @@ final class SubPlanPlanner {
     }
 
     private static boolean isCastColumn(Expr expression) {
-        var inner = Simplifier.withoutRelabel(expression);
-        if (inner instanceof Expr.FunctionCall call && !call.isVolatile()) {
-            return call.arguments().size() == 1 && isCastColumn(call.arguments().getFirst());
-        }
-        return isColumn(inner);
+        return switch (Simplifier.withoutRelabel(expression)) {
+            case Expr.FunctionCall call ->
+                    !call.isVolatile()
+                            && call.arguments().size() == 1
+                            && isCastColumn(call.arguments().getFirst());
+            case Expr.CoerceViaText cast -> isCastColumn(cast.argument());
+            case Expr.CoerceArray cast -> isCastColumn(cast.argument());
+            case Expr.Collate collate -> isCastColumn(collate.argument());
+            case Expr other -> isColumn(other);
+        };
     }
 }

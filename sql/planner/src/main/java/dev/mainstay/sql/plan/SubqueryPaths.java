@@ -5,6 +5,8 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.RangeEntry;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 
@@ -15,8 +17,13 @@ import java.util.Objects;
 /// into it, so that a nested loop can look up rows in each operand of a UNION ALL, or single
 /// groups.
 final class SubqueryPaths {
-    /// How often one subquery is planned again.
+    /// A subquery is planned again so often, and further only for join conditions that are still
+    /// untried.
     private static final int PARAMETERIZATIONS_MAX = 3;
+
+    /// How many subqueries of a statement are planned again within another such attempt. Each level
+    /// of them multiplies the work.
+    private static final int NESTED_MAX = 32;
 
     /// A parameterized plan may cost at most this share of the whole subquery. One that finds no
     /// index would be ruinous if the loop has more rows than estimated.
@@ -48,11 +55,11 @@ final class SubqueryPaths {
         paths.forEach(path -> PathPruning.add(relation.paths, path));
         var whole = relation.cheapest();
         if (whole != null && bit != graph.tables && canParameterize(tables.getFirst())) {
-            // Subqueries inside are not planned again in turn, or the work would double at each
-            // level.
+            boolean isNested = level.planning.isReplanning;
+            level.planning.nestedReplans += isNested ? 1 : 0;
             level.planning.isReplanning = true;
             addParameterized(relation, tables.getFirst(), whole.cost().total() * LOOKUP_SHARE_MAX);
-            level.planning.isReplanning = false;
+            level.planning.isReplanning = isNested;
         }
         return relation;
     }
@@ -80,7 +87,7 @@ final class SubqueryPaths {
 
     private boolean canParameterize(BaseTable table) {
         var member = level.member(table.entry);
-        return !level.planning.isReplanning
+        return (!level.planning.isReplanning || level.planning.nestedReplans < NESTED_MAX)
                 && table.lateralParameters.isEmpty()
                 && member.entry() instanceof RangeEntry.Subquery source
                 && source.query().limit == null
@@ -91,10 +98,7 @@ final class SubqueryPaths {
 
     private void addParameterized(JoinRelation relation, BaseTable table, double costMax) {
         var movable = tablePaths.movableClauses(table).stream().filter(this::canPush).toList();
-        for (long outer :
-                TablePaths.combinations(movable, table.bit).stream()
-                        .limit(PARAMETERIZATIONS_MAX)
-                        .toList()) {
+        for (long outer : parameterizations(table, movable)) {
             var given = TablePaths.usableClauses(table, movable, outer);
             var parameters = new ArrayList<Plan.Assign>();
             var pushed =
@@ -123,6 +127,27 @@ final class SubqueryPaths {
                 }
             }
         }
+    }
+
+    /// Chooses the sets of tables from which the subquery may be looked up. Filtered tables come
+    /// first.
+    private List<Long> parameterizations(BaseTable table, List<Clause> movable) {
+        var all = new ArrayList<>(TablePaths.combinations(movable, table.bit));
+        all.sort(Comparator.comparing(outer -> graph.filters(outer).isEmpty()));
+        var chosen = new ArrayList<Long>();
+        var tried = new HashSet<Object>();
+        for (long outer : all) {
+            boolean isNew = false;
+            for (var clause : TablePaths.usableClauses(table, movable, outer)) {
+                isNew |= tried.add(clause.source == null ? clause : clause.source);
+            }
+            // A part of a wide join has many partners, and is expensive to plan.
+            if (chosen.size() < PARAMETERIZATIONS_MAX
+                    || (isNew && !level.wideJoins.isPart(table.entry))) {
+                chosen.add(outer);
+            }
+        }
+        return chosen;
     }
 
     private boolean canPush(Clause clause) {

@@ -53,7 +53,11 @@ final class TablePaths {
         ors.addForFilters();
         var joinClauses = movableClauses(table);
         ors.addForImpliedFilters(joinClauses);
-        for (long requiredOuter : combinations(joinClauses, table.bit)) {
+        var combinations = combinations(joinClauses, table.bit);
+        if (combinations.size() >= MOST_COMBINATIONS) {
+            usable.forEach(key -> addBoundingTables(table, key, joinClauses, combinations));
+        }
+        for (long requiredOuter : combinations) {
             var given = usableClauses(table, joinClauses, requiredOuter);
             addParameterizedPaths(table, usable, given, requiredOuter);
             ors.addParameterized(given, requiredOuter);
@@ -186,6 +190,27 @@ final class TablePaths {
         return sets;
     }
 
+    /// Adds the sets of tables that together bound an index most narrowly.
+    private static void addBoundingTables(
+            BaseTable table, IndexExpressions index, List<Clause> joinClauses, Set<Long> to) {
+        var all = new ArrayList<>(table.filters);
+        all.addAll(joinClauses);
+        for (var use : new IndexMatcher(index, all).matches()) {
+            long tables = boundingTables(table, use);
+            if (tables != 0) {
+                to.add(tables);
+            }
+        }
+    }
+
+    private static long boundingTables(BaseTable table, IndexUse use) {
+        long used = 0;
+        for (var clause : use.bounding()) {
+            used |= clause.referenced & ~table.bit;
+        }
+        return used;
+    }
+
     private void addParameterizedPaths(
             BaseTable table,
             List<IndexExpressions> indexes,
@@ -196,11 +221,7 @@ final class TablePaths {
         var uses = new ArrayList<>(TidMatcher.matches(table, given));
         indexes.forEach(keys -> uses.addAll(new IndexMatcher(keys, all).matches()));
         for (var use : uses) {
-            long used = 0;
-            for (var clause : use.bounding()) {
-                used |= clause.referenced & ~table.bit;
-            }
-            if (used == requiredOuter) {
+            if (boundingTables(table, use) == requiredOuter) {
                 table.paths.add(indexPaths.path(table, use, given, requiredOuter, List.of()));
             }
         }

@@ -31,7 +31,7 @@
 ///   [OrPaths], [TidMatcher], [SampleCondition], [SystemScanKeys].
 /// - Joins: [Clause], [EquivalenceClass], [EquivalenceClasses], [OuterJoin], [JoinRules],
 ///   [JoinRelation], [JoinPaths], [Path], [PathPruning], [MergeJoinPaths], [Uniqueness],
-///   [LoopCaching].
+///   [LoopCaching], [JoinInputs], [WideJoins], [FullJoinFilters], [HashedOperators].
 /// - Sort orders: [SortOrders], [UsefulOrders], [SortPlanner].
 /// - Above the joins: [GroupingPlanner], [MinMaxByIndex], [WindowPlanner], [RunCondition],
 ///   [DistinctPlanner].

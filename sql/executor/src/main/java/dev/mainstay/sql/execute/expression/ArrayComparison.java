@@ -6,6 +6,7 @@ import dev.mainstay.sql.execute.store.HashableEquality;
 import dev.mainstay.sql.execute.store.KeyTable;
 import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.function.ProcedureCatalog;
+import dev.mainstay.sql.plan.HashedOperators;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.PgArray;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +58,10 @@ final class ArrayComparison implements Evaluator {
             Expr.ScalarArrayCall call, ExpressionCompiler compiler) {
         var operator = BuiltInOperators.get(call.operator());
         var equal = call.isAll() ? BuiltInOperators.of(operator.negator()) : operator;
-        if (equal == null || !equal.canHash()) {
+        if (equal == null
+                || !(equal.left() == equal.right()
+                        ? HashedOperators.canHash(equal.oid())
+                        : equal.canHash())) {
             return null;
         }
         try {

@@ -3,7 +3,7 @@ package dev.mainstay.sql.execute.expression;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.store.HashableEquality;
 import dev.mainstay.sql.execute.store.KeySet;
-import dev.mainstay.sql.function.BuiltInOperators;
+import dev.mainstay.sql.plan.HashedOperators;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.OperatorForm;
 import java.util.ArrayList;
@@ -32,7 +32,15 @@ final class HashedSubPlan implements Evaluator {
                         new SharedTable(subPlan.plan()),
                         Table.class,
                         () -> new Table(subPlan, pairs, compiler));
-        keys = compiler.compile(pairs.stream().map(Pair::value).toList());
+        keys =
+                pairs.stream()
+                        .map(pair ->
+                                HashKeys.widened(
+                                        compiler.compile(pair.value()),
+                                        pair.operator(),
+                                        true,
+                                        compiler.execution))
+                        .toArray(Evaluator[]::new);
         key = new @Nullable Object[keys.length];
     }
 
@@ -59,7 +67,7 @@ final class HashedSubPlan implements Evaluator {
             }
             case Expr.OperatorCall call
                     when call.kind() == OperatorForm.PLAIN
-                            && BuiltInOperators.get(call.operator()).canHash() ->
+                            && HashedOperators.canHash(call.operator()) ->
                     pairs.add(
                             new Pair(
                                     call.arguments().get(0),
@@ -106,7 +114,12 @@ final class HashedSubPlan implements Evaluator {
             columns = new Evaluator[pairs.size()];
             var equalities = new HashableEquality[columns.length];
             for (int i = 0; i < columns.length; i++) {
-                columns[i] = compiler.compileTest(subqueryRow, pairs.get(i).column());
+                columns[i] =
+                        HashKeys.widened(
+                                compiler.compileTest(subqueryRow, pairs.get(i).column()),
+                                pairs.get(i).operator(),
+                                false,
+                                compiler.execution);
                 equalities[i] = HashableEquality.of(pairs.get(i).operator(), compiler::type);
             }
             long limit = WORK_FACTOR * compiler.execution.memory().work();

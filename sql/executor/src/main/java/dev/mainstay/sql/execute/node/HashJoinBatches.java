@@ -2,7 +2,7 @@ package dev.mainstay.sql.execute.node;
 
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
-import dev.mainstay.sql.execute.expression.Evaluators;
+import dev.mainstay.sql.execute.expression.HashKeys;
 import dev.mainstay.sql.execute.store.HashPartitions;
 import dev.mainstay.sql.execute.store.HashableEquality;
 import dev.mainstay.sql.execute.store.JoinTable;
@@ -54,8 +54,8 @@ final class HashJoinBatches {
         this.execution = execution;
         this.left = left;
         this.right = right;
-        leftKeys = Evaluators.compile(join.leftKeys(), execution);
-        rightKeys = Evaluators.compile(join.rightKeys(), execution);
+        leftKeys = HashKeys.compile(join.leftKeys(), join.equalities(), true, execution);
+        rightKeys = HashKeys.compile(join.rightKeys(), join.equalities(), false, execution);
         key = new @Nullable Object[leftKeys.length];
         isNullAware = join.isNullAware();
         var kind = join.kind();

@@ -64,7 +64,7 @@ final class LimitRows implements Rows {
         input.expect(Math.min(expected, left));
         for (long i = 0; i < skipped && left > 0; i++) {
             execution.checkCancelled();
-            if (input.next() == null) {
+            if (!input.skip()) {
                 left = 0;
             }
         }

@@ -32,6 +32,20 @@ final class MeasuredRows implements Rows {
         count(-1);
         long start = System.nanoTime();
         var row = rows.next();
+        measure(start, row != null);
+        return row;
+    }
+
+    @Override
+    public boolean skip() {
+        count(-1);
+        long start = System.nanoTime();
+        boolean hasRow = rows.skip();
+        measure(start, hasRow);
+        return hasRow;
+    }
+
+    private void measure(long start, boolean hasRow) {
         long nanos = System.nanoTime() - start;
         count(1);
         // Counted at once: EXPLAIN reads the figures while a subquery that stopped early is still
@@ -42,10 +56,9 @@ final class MeasuredRows implements Rows {
             actual.loops++;
             actual.startupNanos += nanos;
         }
-        if (row != null && returnsRows) {
+        if (hasRow && returnsRows) {
             actual.rows++;
         }
-        return row;
     }
 
     @Override

@@ -16,7 +16,7 @@ final class WindowAggregate implements WindowFunction {
     private final WindowFrame frame;
     private final long limit;
     private Aggregate.@Nullable State state;
-    private boolean canRemove;
+    private final boolean canRemove;
 
     /// The range of rows that the state contains.
     private long from;
@@ -86,7 +86,7 @@ final class WindowAggregate implements WindowFunction {
         }
         for (; from < frame.start(); from++) {
             if (!canRemove || !step.remove(current, partition.row(from))) {
-                canRemove = false;
+
                 return false;
             }
         }

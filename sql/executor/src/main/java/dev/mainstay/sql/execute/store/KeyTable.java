@@ -54,7 +54,8 @@ public final class KeyTable {
         int hash = 0;
         for (int i = 0; i < equalities.length; i++) {
             var value = key[i];
-            hash = hash * 31 + (value == null ? 0 : equalities[i].hash(value));
+            // With a small factor, many pairs of small integers would collide.
+            hash = hash * 0x01000193 + (value == null ? 0 : equalities[i].hash(value));
         }
         // Mix the bits, since integers hash to themselves. No two integers get the same hash.
         hash *= 0x9E3779B9;

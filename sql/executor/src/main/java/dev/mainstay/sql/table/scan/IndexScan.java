@@ -53,6 +53,9 @@ public final class IndexScan implements Rows {
     /// The keys of the rows so far, if several entries may name the same row.
     private @Nullable SpillMap seen;
 
+    /// Whether the row that [#next] seeks is only counted, and need not be fetched or decoded.
+    private boolean isSkipping;
+
     private boolean hasBegun;
     private @Nullable KeyCursor entries;
 
@@ -127,6 +130,16 @@ public final class IndexScan implements Rows {
         }
     }
 
+    @Override
+    public boolean skip() {
+        isSkipping = filter == null && !mayBeStale && bitmapScan == null;
+        try {
+            return next() != null;
+        } finally {
+            isSkipping = false;
+        }
+    }
+
     private @Nullable Object @Nullable [] single(byte[] key) {
         var found = source.get(key);
         if (found == null) {
@@ -149,6 +162,9 @@ public final class IndexScan implements Rows {
             if (!entryFilter.isTrue(row, Evaluator.NO_ROW)) {
                 return removed();
             }
+        }
+        if (isSkipping && (row != null || plan.entries().filter() == null)) {
+            return Evaluator.NO_ROW;
         }
         var rowKey = IndexKeys.rowKey(layout.table().storage(), key, value, offset);
         if (!isInBitmap(rowKey)) {
@@ -221,7 +237,7 @@ public final class IndexScan implements Rows {
             execution.checkCancelled();
             @Nullable Object @Nullable [] row =
                     keys.index().holdsRows()
-                            ? filtered(shape.of(cursor))
+                            ? filtered(isSkipping ? Evaluator.NO_ROW : shape.of(cursor))
                             : ofEntry(cursor.key(), cursor.value(), cursor.valueOffset());
             if (row != null) {
                 return row;
