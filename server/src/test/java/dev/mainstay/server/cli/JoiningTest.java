@@ -1,6 +1,7 @@
 package dev.mainstay.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.client.proto.AdminGrpc;
@@ -8,11 +9,13 @@ import dev.mainstay.client.proto.ClusterGrpc;
 import dev.mainstay.client.proto.Member;
 import dev.mainstay.client.proto.MemberListRequest;
 import dev.mainstay.client.proto.MemberListResponse;
+import dev.mainstay.client.proto.MemberStatus;
 import dev.mainstay.client.proto.MembersRequest;
 import dev.mainstay.client.proto.MembersResponse;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.server.cli.remote.RemoteAdmin;
 import dev.mainstay.server.cli.start.ServerCommand;
+import dev.mainstay.server.cli.terminal.CommandFailure;
 import dev.mainstay.server.config.ConfigLoader;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.follow.MemberProbes;
@@ -75,7 +78,11 @@ class JoiningTest {
             new AdminGrpc.AdminImplBase() {
                 @Override
                 public void members(MembersRequest request, StreamObserver<MembersResponse> to) {
-                    to.onNext(MembersResponse.newBuilder().setClusterId(clusterId.get()).build());
+                    to.onNext(
+                            MembersResponse.newBuilder()
+                                    .setClusterId(clusterId.get())
+                                    .addMembers(MemberStatus.newBuilder().setId(VOTER.getID()))
+                                    .build());
                     to.onCompleted();
                 }
             };
@@ -140,6 +147,22 @@ class JoiningTest {
         cluster.members = List.of(VOTER, member(0x88, "", "http://n4.example:17432"));
 
         assertThat(joining().number()).isEqualTo(0x88);
+    }
+
+    @Test
+    void aNodeThatAPromotionHasGivenAnotherId_countsAsAdded() throws Exception {
+        Files.createDirectories(config.directory());
+        Files.writeString(
+                config.directory().resolve("identity"),
+                "member n1.0000000000000011\ngroup 0000000000000007\ndisk 0000000000000001\n");
+        var address = "127.0.0.1:" + server.getPort();
+        var asStandby =
+                new dev.mainstay.consensus.Member(
+                        new MemberId("n1", 0x88), address, address, address, address);
+        var refusal = new CommandFailure("the address is that of another member");
+
+        assertThatCode(() -> ServerCommand.awaitAdded(config, asStandby, refusal))
+                .doesNotThrowAnyException();
     }
 
     @Test

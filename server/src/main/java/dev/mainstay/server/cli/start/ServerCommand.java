@@ -276,7 +276,7 @@ public final class ServerCommand implements Callable<Integer> {
 
     /// Waits until this node sees itself as a member, because the node that was asked may have died
     /// before it answered. It also stops for a promotion, which gives this node another id.
-    private static void awaitAdded(NodeConfig config, Member self, CommandFailure why)
+    public static void awaitAdded(NodeConfig config, Member self, CommandFailure why)
             throws CommandFailure, IOException, InterruptedException {
         var deadline = Deadline.in(ADDED_MAX);
         try (var own =
