@@ -16,26 +16,39 @@ public final class HistoryComparison {
 
     private HistoryComparison() {}
 
-    /// Returns true if `own` certainly has commits that the later `checkpoint` lacks.
+    /// Returns true if `own` certainly has commits that the history of `checkpoint` lacks.
     public static boolean haveParted(Store own, Store checkpoint) {
-        return lacksNewestRevision(own.position(), checkpoint)
-                || hasOtherElections(own, checkpoint);
+        // A member that gets entries during the fetch can overtake the checkpoint at any moment.
+        var ours = own.position();
+        var theirs = checkpoint.position();
+        boolean isOvertaken =
+                theirs.index() < ours.index()
+                        && theirs.term() <= ours.term()
+                        && theirs.micros() <= ours.micros();
+        return isOvertaken
+                ? lacksCommits(own, checkpoint, theirs)
+                : lacksCommits(checkpoint, own, ours);
     }
 
-    /// Goes by commit times, which never decrease. The checkpoint keeps them only with its history.
-    private static boolean lacksNewestRevision(Position own, Store checkpoint) {
-        try (var view = checkpoint.openReadView()) {
+    private static boolean lacksCommits(Store later, Store earlier, Position ofEarlier) {
+        return lacksNewestRevision(ofEarlier, later)
+                || hasOtherElections(earlier, ofEarlier, later);
+    }
+
+    /// Goes by commit times, which never decrease. A store keeps them only with its history.
+    private static boolean lacksNewestRevision(Position earlier, Store later) {
+        try (var view = later.openReadView()) {
             long oldest = Math.max(1, Math.min(view.historyFloor(), view.outcomeFloor()));
-            return own.revision() > oldest && checkpoint.revisionAt(own.micros()) < own.revision();
+            return earlier.revision() > oldest
+                    && later.revisionAt(earlier.micros()) < earlier.revision();
         }
     }
 
     /// Goes by the recorded elections, which are kept far longer. A leader notes its LSN a moment
     /// after its election, so this misses a loss that is smaller than the commits of that moment.
-    private static boolean hasOtherElections(Store own, Store checkpoint) {
-        var position = own.position();
-        var known = events(own);
-        for (var named : events(checkpoint).entrySet()) {
+    private static boolean hasOtherElections(Store earlier, Position position, Store later) {
+        var known = events(earlier);
+        for (var named : events(later).entrySet()) {
             var theirs = election(named.getValue());
             var ours = known.get(named.getKey());
             if (ours == null
