@@ -22,6 +22,10 @@ class StemmerVersionTest {
             "set transaction_timeout = 0; set client_encoding = utf8; set"
                     + " standard_conforming_strings = on; set xmloption = content;";
 
+    private static final String FUNCTION =
+            "create function added() returns tsquery immutable return to_tsquery('english',"
+                    + " 'added');";
+
     private TextClient client = new TextClient();
     private final MemoryReplica replica = new MemoryReplica();
     private final MemoryServer server = new MemoryServer(replica.newTransactionManager());
@@ -115,7 +119,7 @@ class StemmerVersionTest {
 
     @Test
     void aDatabaseOf15_looksForBothStems_onlyAfterANewerDump() {
-        run("create table t (v tsvector)", "copy t from stdin");
+        run("create table t (v tsvector)", FUNCTION, "copy t from stdin");
         assertThat(count("added")).isEqualTo("1");
         run(PREAMBLE_OF_18 + "insert into public.t values ('add:1')");
         assertThat(count("added")).isEqualTo("3");
@@ -128,7 +132,7 @@ class StemmerVersionTest {
         replica.setFormat(4);
         assertOnlyWarns("");
         replica.setFormat(5);
-        assertOnlyWarns("create index on t (v) where v @@ to_tsquery('english', 'added');");
+        assertOnlyWarns(FUNCTION + "create index on t (v) where v @@ added();");
     }
 
     private void assertOnlyWarns(String preparation) {

@@ -1,6 +1,6 @@
 package dev.mainstay.sql.ddl.database;
 
-import dev.mainstay.sql.catalog.CatalogObject;
+import dev.mainstay.sql.catalog.CatalogSnapshot;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.PgDatabase;
@@ -11,13 +11,13 @@ import dev.mainstay.sql.ddl.DdlRunner;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.DdlRules;
-import dev.mainstay.sql.kind.Volatility;
-import dev.mainstay.sql.type.Ascii;
 import dev.mainstay.sql.type.IdentifierQuoting;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.statemachine.Feature;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -73,9 +73,7 @@ public final class ImportedStems {
         boolean isAllowed =
                 ddl.context.transaction().store().allows(Feature.STEMMERS_18)
                         && ddl.permissions().hasPrivilegesOf(database.owner())
-                        && ddl.view().ownObjects().stream()
-                                .flatMap(ImportedStems::immutableSql)
-                                .noneMatch(sql -> Ascii.lower(sql).contains("to_tsquery"));
+                        && !storesResultsOfQueries(ddl.view());
         if (isAllowed) {
             ddl.put(database.withFindsBothStems(true));
         }
@@ -90,14 +88,33 @@ public final class ImportedStems {
         return isAllowed;
     }
 
-    /// Returns the SQL on whose results stored rows and index entries may rely.
-    private static Stream<String> immutableSql(CatalogObject object) {
-        return switch (object) {
-            case Routine routine when routine.volatility() == Volatility.IMMUTABLE ->
-                    Stream.of(routine.source());
-            case Relation table -> expressions(table);
-            default -> Stream.empty();
-        };
+    /// Returns whether stored rows or index entries may rely on `to_tsquery` or a relative. A
+    /// routine's body is only text, so the search goes by names.
+    private static boolean storesResultsOfQueries(CatalogSnapshot catalog) {
+        var routines = new ArrayList<Routine>();
+        var stored = new ArrayList<String>();
+        for (var object : catalog.ownObjects()) {
+            if (object instanceof Routine routine) {
+                routines.add(routine);
+            } else if (object instanceof Relation table) {
+                expressions(table).forEach(stored::add);
+            }
+        }
+        var callees = new ArrayDeque<>(List.of("to_tsquery"));
+        while (!callees.isEmpty()) {
+            var call =
+                    Pattern.compile(
+                                    Pattern.quote(callees.remove()) + "(?!\\w)",
+                                    Pattern.CASE_INSENSITIVE)
+                            .asPredicate();
+            if (stored.stream().anyMatch(call)) {
+                return true;
+            }
+            var callers = routines.stream().filter(one -> call.test(one.source())).toList();
+            routines.removeAll(callers);
+            callers.forEach(caller -> callees.add(caller.name()));
+        }
+        return false;
     }
 
     private static Stream<String> expressions(Relation table) {
