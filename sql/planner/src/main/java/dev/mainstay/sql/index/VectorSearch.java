@@ -50,7 +50,7 @@ public final class VectorSearch implements NearestCandidates {
     private int reported;
 
     /// @param revision the graph must have all changes up to this revision
-    /// @param breadth the width of the beam before the first row
+    /// @param breadth by how many vectors the beam is at least ahead of those that were taken
     public VectorSearch(
             VectorGraph graph, Object query, double deviations, long revision, long breadth) {
         this.graph = graph;
@@ -170,7 +170,7 @@ public final class VectorSearch implements NearestCandidates {
 
     private void widen() {
         if (walk != null
-                && (!walk.widen(breadth + taken * 3L / 2, this::isChainLive)
+                && (!walk.widen(breadth + Math.max(breadth, 3L * taken) / 2, this::isChainLive)
                         || waiting.size() == 0
                         || waiting.size() + taken > end / 2)) {
             walk = null;
