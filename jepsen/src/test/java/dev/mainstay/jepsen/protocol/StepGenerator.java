@@ -64,11 +64,17 @@ final class StepGenerator {
             rollback to s
             set client_encoding = 'UTF8'
             select set_config('client_encoding', 'LATIN1', true), '@'
+            set local client_encoding = 'LATIN1'
+            set transaction read only
+            set constraints all immediate
             show client_encoding
-            declare c cursor for select generate_series(1, 4)
-            declare c binary cursor with hold for select generate_series(1, 4)
-            fetch 2 from c
-            close c
+            declare p cursor for select generate_series(1, 4)
+            declare p binary cursor with hold for select generate_series(1, 4)
+            fetch 2 from p
+            close p
+            close all
+            move 1 from p
+            discard all
             prepare s as select generate_series(1, 3)
             deallocate s
             deallocate all
@@ -100,7 +106,7 @@ final class StepGenerator {
                 case 0, 1 ->
                         steps.add(List.of(query(sql() + (values.oneIn(3) ? "; " + sql() : ""))));
                 case 2 -> steps.add(copyIn());
-                case 3 -> steps.add(values.oneIn(5) ? discardInPipeline() : List.of(single()));
+                case 3 -> steps.add(List.of(single()));
                 case 4, 5 -> withParameter(steps);
                 default -> extended(steps, sql(), 0, List.of());
             }
@@ -139,13 +145,13 @@ final class StepGenerator {
     }
 
     private Message single() {
-        var target = values.pick('S' + statement(), 'P' + portal(), "Pc") + '\0';
+        var target = values.pick('S' + statement(), 'P' + portal()) + '\0';
         var arguments =
                 int2(1) + int2(random.nextInt(2)) + int2(2) + counted(values.word()).repeat(2);
         return values.pick(
                 List.of(
                         bind(portal(), statement(), 0, List.of(), random.nextInt(2)),
-                        execute(values.pick(portal(), "c"), random.nextInt(3)),
+                        execute(portal(), random.nextInt(3)),
                         new Message('D', target),
                         new Message('C', target),
                         new Message('F', int4(TEXTCAT_OID) + arguments + int2(random.nextInt(2))),
@@ -194,16 +200,6 @@ final class StepGenerator {
                                         List.of(query(sql())))));
             }
         }
-    }
-
-    /// DISCARD ALL stands for the statements that must be alone in their transaction.
-    private List<Message> discardInPipeline() {
-        var messages = new ArrayList<>(List.of(SYNC));
-        for (var sql :
-                List.of(values.pick("", "commit", "select 1", "discard all"), "discard all")) {
-            messages.addAll(List.of(parse("", sql), bind("", "", 0, List.of(), 0), execute("", 0)));
-        }
-        return messages;
     }
 
     private List<Message> copyIn() {

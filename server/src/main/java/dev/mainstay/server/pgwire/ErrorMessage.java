@@ -63,7 +63,13 @@ final class ErrorMessage {
         field(out, 'c', fields.column(), encoding);
         field(out, 'd', fields.dataType(), encoding);
         field(out, 'n', fields.constraint(), encoding);
-        field(out, 'R', ErrorRoutines.of(error), encoding);
+        var routine = ErrorRoutines.of(error);
+        if (routine != null) {
+            // Clients expect these three fields together.
+            field(out, 'F', routine.file(), encoding);
+            field(out, 'L', "0", encoding);
+            field(out, 'R', routine.name(), encoding);
+        }
         out.put(0);
         out.finish();
     }

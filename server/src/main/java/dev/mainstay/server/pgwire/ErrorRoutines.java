@@ -6,63 +6,105 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The name of the C function in which PostgreSQL raises an error, for the errors that clients
-/// recognise by that name.
+/// The C function and file in which PostgreSQL raises an error, for the errors that clients
+/// recognise by those names.
 ///
 /// pgjdbc, asyncpg and Rails prepare a statement again only if 0A000 comes from
 /// `RevalidateCachedQuery`; postgres.js also does so for `FetchPreparedStatement` and
 /// `transformAssignedExpr`. Applications on node-postgres test for the others.
 final class ErrorRoutines {
 
-    private record Rule(SqlState state, Pattern message, String routine) {}
+    record Routine(String name, String file) {}
+
+    private record Rule(SqlState state, Pattern message, Routine routine) {}
+
+    private static final Routine RAISE = new Routine("exec_stmt_raise", "pl_exec.c");
 
     private static final List<Rule> RULES =
             List.of(
                     rule(
                             SqlState.FEATURE_NOT_SUPPORTED,
                             "cached plan must not",
-                            "RevalidateCachedQuery"),
+                            "RevalidateCachedQuery",
+                            "plancache.c"),
                     rule(
                             SqlState.INVALID_SQL_STATEMENT_NAME,
                             "prepared statement",
-                            "FetchPreparedStatement"),
+                            "FetchPreparedStatement",
+                            "prepare.c"),
                     rule(
                             SqlState.DATATYPE_MISMATCH,
                             "column .* but expression is of",
-                            "transformAssignedExpr"),
-                    rule(SqlState.UNIQUE_VIOLATION, "duplicate key value", "_bt_check_unique"),
-                    rule(SqlState.NOT_NULL_VIOLATION, "null value in column", "ExecConstraints"),
-                    rule(SqlState.CHECK_VIOLATION, "new row for relation", "ExecConstraints"),
+                            "transformAssignedExpr",
+                            "parse_target.c"),
+                    rule(
+                            SqlState.UNIQUE_VIOLATION,
+                            "duplicate key value",
+                            "_bt_check_unique",
+                            "nbtinsert.c"),
+                    rule(
+                            SqlState.NOT_NULL_VIOLATION,
+                            "null value in column",
+                            "ExecConstraints",
+                            "execMain.c"),
+                    rule(
+                            SqlState.CHECK_VIOLATION,
+                            "new row for relation",
+                            "ExecConstraints",
+                            "execMain.c"),
                     rule(
                             SqlState.FOREIGN_KEY_VIOLATION,
                             ".* violates foreign key",
-                            "ri_ReportViolation"),
+                            "ri_ReportViolation",
+                            "ri_triggers.c"),
                     rule(
                             SqlState.UNDEFINED_COLUMN,
                             "column \\S+ does not exist",
-                            "errorMissingColumn"),
+                            "errorMissingColumn",
+                            "parse_relation.c"),
                     rule(
                             SqlState.INVALID_TEXT_REPRESENTATION,
                             "invalid input syntax for type uuid",
-                            "string_to_uuid"),
+                            "string_to_uuid",
+                            "uuid.c"),
+                    rule(
+                            SqlState.INVALID_TEXT_REPRESENTATION,
+                            "invalid input syntax for type smallint",
+                            "pg_strtoint16",
+                            "numutils.c"),
+                    rule(
+                            SqlState.INVALID_TEXT_REPRESENTATION,
+                            "invalid input syntax for type integer",
+                            "pg_strtoint32",
+                            "numutils.c"),
+                    rule(
+                            SqlState.INVALID_TEXT_REPRESENTATION,
+                            "invalid input syntax for type bigint",
+                            "pg_strtoint64",
+                            "numutils.c"),
                     rule(
                             SqlState.INVALID_TEXT_REPRESENTATION,
                             "invalid input value for enum",
-                            "enum_in"),
+                            "enum_in",
+                            "enum.c"),
                     rule(
                             SqlState.INVALID_PASSWORD,
                             "password authentication failed",
-                            "auth_failed"));
+                            "auth_failed",
+                            "auth.c"));
 
     private ErrorRoutines() {}
 
     /// @param start a pattern for the start of the message
-    private static Rule rule(SqlState state, String start, String routine) {
-        return new Rule(state, Pattern.compile(start), routine);
+    private static Rule rule(SqlState state, String start, String routine, String file) {
+        return new Rule(state, Pattern.compile(start), new Routine(routine, file));
     }
 
     /// Returns null for an error that no client is known to recognise by its routine.
-    static @Nullable String of(SqlException error) {
+    static @Nullable Routine of(SqlException error) {
+        if (error.isRaised()) {
+            return RAISE;
+        }
         for (var rule : RULES) {
             if (rule.state == error.state()
                     && rule.message.matcher(String.valueOf(error.getMessage())).lookingAt()) {

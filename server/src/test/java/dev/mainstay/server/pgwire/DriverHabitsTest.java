@@ -2,6 +2,7 @@ package dev.mainstay.server.pgwire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import java.io.IOException;
 import java.sql.Connection;
@@ -10,11 +11,13 @@ import java.sql.SQLException;
 import java.sql.Types;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.postgresql.util.PSQLException;
 
 /// What drivers rely on beside SQL: callable statements, fields of errors, session parameters.
 class DriverHabitsTest {
@@ -75,6 +78,38 @@ class DriverHabitsTest {
                     assertThat(fill.getInt(1)).isEqualTo(i + 2);
                 }
             }
+        }
+    }
+
+    @Test
+    void anErrorWithARoutine_namesItsFileToo() throws SQLException {
+        try (var connection = connect()) {
+            assertThat(source(connection, "select ''::int")).isEqualTo("numutils.c pg_strtoint32");
+            assertThat(source(connection, "do 'begin raise unique_violation; end'"))
+                    .isEqualTo("pl_exec.c exec_stmt_raise");
+        }
+    }
+
+    private static String source(Connection connection, String sql) {
+        var error = catchThrowableOfType(PSQLException.class, () -> run(connection, sql));
+        var fields = Objects.requireNonNull(error.getServerErrorMessage());
+        return fields.getFile() + " " + fields.getRoutine();
+    }
+
+    @Test
+    void bytesBehindAnEmptyArrayOrRange_areRefused() throws IOException {
+        try (var client = new RawClient(server.port(), "postgres")) {
+            var bind = "P '' select $1::%s | B '' '' 0x%s | S";
+            assertThat(client.run(bind.formatted("int4range", "0100"))).contains("22P03");
+            assertThat(client.run(bind.formatted("int[]", "00000000000000000000001700")))
+                    .contains("22P03");
+        }
+    }
+
+    @Test
+    void aBaseType_isRefusedAsSuch() throws IOException {
+        try (var client = new RawClient(server.port(), "postgres")) {
+            assertThat(client.run("Q create type shell")).contains("0A000", "base type");
         }
     }
 

@@ -11,10 +11,14 @@ final class DateStyles {
 
     private DateStyles() {}
 
-    /// Parses a value such as `sql, dmy`. A part that the text omits keeps its current value.
+    /// Parses a value such as `sql, dmy`. A part that the text omits keeps its current value,
+    /// unless `german` or `default` implies another.
     static String read(String name, String text, String current) {
         String style = "";
         String order = "";
+        var old = List.of(current.split(", ", -1));
+        var impliedStyle = old.getFirst();
+        var impliedOrder = old.getLast();
         boolean isConflict = false;
         var words = NameList.parse(text);
         if (words == null) {
@@ -24,8 +28,10 @@ final class DateStyles {
             var newStyle = style(word);
             var newOrder = order(word);
             if (word.equals("default")) {
-                newStyle = style.isEmpty() ? "ISO" : "";
-                newOrder = order.isEmpty() ? "MDY" : "";
+                impliedStyle = "ISO";
+                impliedOrder = "MDY";
+            } else if (newStyle.equals("German")) {
+                impliedOrder = "DMY";
             } else if (newStyle.isEmpty() && newOrder.isEmpty()) {
                 throw unknown(name, text, word);
             }
@@ -33,18 +39,14 @@ final class DateStyles {
             isConflict |= !newOrder.isEmpty() && !order.isEmpty() && !order.equals(newOrder);
             style = newStyle.isEmpty() ? style : newStyle;
             order = newOrder.isEmpty() ? order : newOrder;
-            if (word.equals("german") && order.isEmpty()) {
-                order = "DMY";
-            }
         }
         if (isConflict) {
             throw SettingValueParser.invalidValue(name, text)
                     .withDetail("Conflicting \"datestyle\" specifications.");
         }
-        var old = List.of(current.split(", ", -1));
-        return (style.isEmpty() ? old.getFirst() : style)
+        return (style.isEmpty() ? impliedStyle : style)
                 + ", "
-                + (order.isEmpty() ? old.getLast() : order);
+                + (order.isEmpty() ? impliedOrder : order);
     }
 
     private static SqlException unknown(String name, String text, String word) {

@@ -80,7 +80,7 @@ final class SettingChecks {
     }
 
     private static String encoding(String name, String value) {
-        var canonical = Encodings.canonical(value);
+        var canonical = Encodings.supported(value);
         if (canonical == null) {
             throw SettingValueParser.invalidValue(name, value);
         }

@@ -51,11 +51,13 @@ public final class DdlStatement {
     /// The error of each index, by oid, that an earlier attempt of the statement could not rebuild.
     public final Map<Integer, String> failedRebuilds = new HashMap<>();
 
+    private final CatalogSnapshot before;
     private final List<Notice> notices = new ArrayList<>(0);
 
     DdlStatement(DdlContext context, CatalogEditor editor) {
         this.context = context;
         this.editor = editor;
+        before = editor.view();
         locks = new ObjectLocks(context.transaction(), editor);
         calls =
                 new StoredCalls(
@@ -184,6 +186,30 @@ public final class DdlStatement {
 
     public void notice(SqlState state, String message) {
         queueNotice(new Notice(Notice.Severity.NOTICE, new SqlException(state, message)));
+    }
+
+    /// Tells a client that asks for DEBUG messages about an object that a table gets implicitly.
+    ///
+    /// @param clause what follows the command's name in the message
+    public void reportImplicit(int table, String clause) {
+        if (String.valueOf(context.env().setting("client_min_messages")).startsWith("debug")) {
+            var message = (isNew(table) ? "CREATE TABLE " : "ALTER TABLE ") + clause;
+            queueNotice(
+                    new Notice(
+                            Notice.Severity.DEBUG,
+                            new SqlException(SqlState.SUCCESSFUL_COMPLETION, message)));
+        }
+    }
+
+    public void reportImplicitIndex(RelationDraft table, String constraint, String index) {
+        reportImplicit(
+                table.oid,
+                "/ %s%s will create implicit index \"%s\" for table \"%s\""
+                        .formatted(isNew(table.oid) ? "" : "ADD ", constraint, index, table.name));
+    }
+
+    private boolean isNew(int table) {
+        return before.relation(table) == null;
     }
 
     public List<String> memberNames() {

@@ -81,7 +81,7 @@ final class RaiseStep extends RoutineStep {
                             case "WARNING" -> SqlState.WARNING;
                             default -> SqlState.SUCCESSFUL_COMPLETION;
                         };
-        var error = new SqlException(state, message);
+        var error = new SqlException(state, message).asRaised();
         return (code == null ? error : error.withCode(code))
                 .withDetail(option(frame, "detail"))
                 .withHint(option(frame, "hint"))

@@ -304,6 +304,11 @@ final class PortalRunner {
         forgetAttempt();
     }
 
+    /// Returns whether an Execute has run in a transaction that no Sync has ended yet.
+    boolean isInPipeline() {
+        return executions > 0;
+    }
+
     /// Forgets the Execute messages since the last Sync.
     void forgetAttempt() {
         context.postponed.abandon();

@@ -94,7 +94,7 @@ public final class Session implements AutoCloseable {
             context.client.completeEmpty();
         }
         context.isInMultiStatementQuery = sources.size() > 1;
-        context.isInImplicitBlock = context.isInMultiStatementQuery;
+        context.isInImplicitBlock = context.isInMultiStatementQuery || portals.isInPipeline();
         for (int i = 0; i < sources.size(); i++) {
             context.log.source = sources.get(i);
             portals.runSimple(sources.get(i), i == sources.size() - 1);

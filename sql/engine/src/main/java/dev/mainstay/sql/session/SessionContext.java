@@ -20,6 +20,7 @@ import dev.mainstay.sql.session.notify.NotificationQueue;
 import dev.mainstay.sql.session.statement.NamedStatements;
 import dev.mainstay.sql.session.statistics.DatabaseCounters;
 import dev.mainstay.sql.session.statistics.NodeStatistics;
+import dev.mainstay.sql.setting.ServerVersion;
 import dev.mainstay.sql.setting.SessionSettings;
 import dev.mainstay.sql.txn.ReadProof;
 import dev.mainstay.sql.txn.Transaction;
@@ -500,6 +501,24 @@ public final class SessionContext {
         var begun = block.begun();
         if (begun == null || !begun.dryRun.isRunning()) {
             client.sendNotice(notice);
+        }
+    }
+
+    /// Returns whether a statement that needs a transaction block has one. A function and a query
+    /// of several statements count as blocks, and in PostgreSQL 18 so does the rest of a pipeline.
+    public boolean isInBlock() {
+        return block.isOpen()
+                || isInMultiStatementQuery
+                || isInside()
+                || isInFunction()
+                || (isInImplicitBlock && settings.version() != ServerVersion.V15);
+    }
+
+    public void warnIfNotInBlock(String tag) {
+        if (!isInBlock()) {
+            warn(
+                    SqlState.NO_ACTIVE_SQL_TRANSACTION,
+                    tag + " can only be used in transaction blocks");
         }
     }
 

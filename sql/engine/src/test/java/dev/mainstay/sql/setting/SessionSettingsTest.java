@@ -77,6 +77,9 @@ class SessionSettingsTest {
             datestyle|sql, german|22023 invalid value for parameter "DateStyle": "sql, german" / Conflicting "datestyle" specifications.
             datestyle|sql, dmy|SQL, DMY
             datestyle|german|German, DMY
+            datestyle|german, ymd|German, YMD
+            datestyle|default, sql, dmy|SQL, DMY
+            datestyle|german, default|German, MDY
             datestyle|default|ISO, MDY
             timezone|nope|22023 invalid value for parameter "TimeZone": "nope"
             timezone|europe/berlin|Europe/Berlin
@@ -86,6 +89,7 @@ class SessionSettingsTest {
             timezone|1000|22023 invalid value for parameter "TimeZone": "1000" / UTC timezone offset is out of range.
             search_path|a,,b|22023 invalid value for parameter "search_path": "a,,b" / List syntax is invalid.
             client_encoding|utf-8|UTF8
+            client_encoding|EUC_TW|0A000 encoding "EUC_TW" is not supported yet
             client_encoding|nope|22023 invalid value for parameter "client_encoding": "nope"
             application_name|äa|??a
             default_tablespace|nope|22023 invalid value for parameter "default_tablespace": "nope" / Tablespace "nope" does not exist.

@@ -365,7 +365,7 @@ public record CopyOptions(
             if (option == null) {
                 return client;
             }
-            var name = Encodings.canonical(text("encoding", ""));
+            var name = Encodings.supported(text("encoding", ""));
             if (name == null) {
                 throw SqlErrors.invalidParameter(
                                 "argument to option \"encoding\" must be a valid encoding name")

@@ -34,7 +34,6 @@ final class TypeParser {
 
     /// Parses CREATE TYPE, starting at TYPE.
     static Statement create(Tokens t) {
-        var from = t.index();
         t.expect(TYPE);
         var location = t.location();
         var name = NameParser.any(t);
@@ -42,8 +41,7 @@ final class TypeParser {
             if (!t.is(LPAREN) && !t.is(SEMICOLON) && !t.is(EOF)) {
                 throw t.syntaxError();
             }
-            t.rewind(from);
-            return UnsupportedParser.read(t, "CREATE");
+            return UnsupportedParser.rest(t, "CREATE TYPE of a base type");
         }
         if (t.accept(ENUM)) {
             t.expect(LPAREN);

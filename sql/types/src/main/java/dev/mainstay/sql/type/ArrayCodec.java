@@ -67,12 +67,9 @@ public record ArrayCodec(PgType element) implements Codec {
         int flags = in.getInt();
         int oid = in.getInt();
         check(dimensions, flags, oid);
-        if (dimensions == 0) {
-            return PgArray.of(element);
-        }
         var lengths = new int[dimensions];
         var lowerBounds = new int[dimensions];
-        long count = 1;
+        long count = dimensions == 0 ? 0 : 1;
         for (int i = 0; i < dimensions; i++) {
             lengths[i] = in.getInt();
             lowerBounds[i] = in.getInt();

@@ -1,9 +1,11 @@
 package dev.mainstay.sql.type;
 
+import dev.mainstay.sql.error.SqlException;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +34,18 @@ public final class Encodings {
             84318237=fe11 84318238=fe12 84318239=fe13 84318330=fe14 84318331=fe15 84318332=fe16
             84318333=fe17 84318334=fe18 84318335=fe19
             """;
+
+    private static final Set<String> MISSING =
+            Set.of(
+                    "latin6",
+                    "iso885910",
+                    "latin8",
+                    "iso885914",
+                    "euctw",
+                    "eucjis2004",
+                    "shiftjis2004",
+                    "johab",
+                    "muleinternal");
 
     private static final Map<String, String> CANONICAL = new HashMap<>();
     private static final Map<String, String> CHARSETS = new HashMap<>();
@@ -84,6 +98,14 @@ public final class Encodings {
     /// Returns PostgreSQL's name for an encoding or one of its aliases, or null if it is unknown.
     public static @Nullable String canonical(String name) {
         return CANONICAL.get(clean(name));
+    }
+
+    /// Like [#canonical], but throws 0A000 for an encoding that only PostgreSQL has.
+    public static @Nullable String supported(String name) {
+        if (MISSING.contains(clean(name))) {
+            throw SqlException.unsupported("encoding \"" + name + "\"");
+        }
+        return canonical(name);
     }
 
     /// Returns the encoding of a canonical name. SQL_ASCII means no conversion, and so is UTF8.

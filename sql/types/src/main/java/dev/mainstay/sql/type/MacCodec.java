@@ -116,7 +116,7 @@ final class MacCodec implements Codec {
 
     @Override
     public Object decode(byte[] binary, int typmod) {
-        if (binary.length != size) {
+        if (binary.length != size && binary.length != 6) {
             throw binary.length < size
                     ? StatementErrors.messageTooShort()
                     : BinaryInput.malformed();
@@ -125,7 +125,7 @@ final class MacCodec implements Codec {
         for (byte b : binary) {
             value = value << 8 | (b & 0xFF);
         }
-        return value;
+        return binary.length < size ? widen(value) : value;
     }
 
     @Override

@@ -4,6 +4,7 @@ import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.error.StatementErrors;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -121,6 +122,13 @@ public record MultirangeCodec(PgType range, RangeCodec ranges) implements Codec 
         try {
             var in = ByteBuffer.wrap(binary);
             int count = in.getInt();
+            long pointerBytes = Integer.toUnsignedLong(count) * Long.BYTES;
+            if (pointerBytes >= 1 << 30) {
+                // This is PostgreSQL's answer to a text form that is sent as binary.
+                throw new SqlException(
+                        SqlState.INTERNAL_ERROR,
+                        "invalid memory alloc request size " + pointerBytes);
+            }
             var parts = new CheckedList<PgRange>();
             for (int i = 0; i < count; i++) {
                 if (BinaryInput.value(in, range, typmod, reader) instanceof PgRange part) {

@@ -51,9 +51,11 @@ public record PgRecord(int typeOid, List<PgType> types, @Nullable Object[] field
         return types instanceof NamedTypes named ? named.names() : List.of();
     }
 
-    /// Whether a field stands for a dropped column: it has the type void, and is null.
+    /// Whether a field stands for a dropped column: it has the type void, and is null. Only an
+    /// anonymous row can hold the result of a function that returns void.
     public boolean isDropped(int field) {
-        return types.get(field).oid() == Oids.VOID;
+        return types.get(field).oid() == Oids.VOID
+                && (typeOid != Oids.RECORD || fields[field] == null);
     }
 
     /// Returns the row as SQL sees it, for comparing, hashing and testing for NULL. The positions

@@ -79,6 +79,9 @@ public record RangeCodec(PgType element, boolean isDiscrete) implements Codec {
             var in = ByteBuffer.wrap(binary);
             int flags = in.get();
             if ((flags & EMPTY) != 0) {
+                if (in.hasRemaining()) {
+                    throw BinaryInput.malformed();
+                }
                 return PgRange.EMPTY;
             }
             var lower =

@@ -65,7 +65,7 @@ public record RecordCodec(int type, List<Field> fields, boolean acceptsShort) im
         boolean isFirst = true;
         for (int i = 0; i < row.fields().length; i++) {
             var type = row.types().get(i);
-            if (isDropped(type)) {
+            if (row.isDropped(i)) {
                 continue;
             }
             if (!isFirst) {
@@ -154,16 +154,14 @@ public record RecordCodec(int type, List<Field> fields, boolean acceptsShort) im
     }
 
     private static byte[] bytes(Object value, BiFunction<Codec, Object, byte[]> form) {
-        var row = (PgRecord) value;
+        var row = ((PgRecord) value).withoutDropped();
         var out = new CheckedByteStream(32);
-        out.putInt((int) row.types().stream().filter(type -> !isDropped(type)).count());
+        out.putInt(row.fields().length);
         for (int i = 0; i < row.fields().length; i++) {
             var type = row.types().get(i);
-            if (!isDropped(type)) {
-                out.putInt(type.oid());
-                var field = row.fields()[i];
-                out.putCounted(field == null ? null : form.apply(type.codec(), field));
-            }
+            out.putInt(type.oid());
+            var field = row.fields()[i];
+            out.putCounted(field == null ? null : form.apply(type.codec(), field));
         }
         return out.toByteArray();
     }

@@ -1,6 +1,8 @@
 package dev.mainstay.sql.type;
 
 import dev.mainstay.sql.error.CheckedList;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.error.StatementErrors;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -64,6 +66,16 @@ final class SnapshotCodec implements Codec {
 
     @Override
     public Object decode(byte[] binary, int typmod) {
+        var checked = read(format(load(binary), Formats.DEFAULT));
+        if (checked == null) {
+            throw new SqlException(
+                    SqlState.INVALID_BINARY_REPRESENTATION, "invalid external pg_snapshot data");
+        }
+        return checked;
+    }
+
+    @Override
+    public Object load(byte[] binary) {
         if (binary.length < 20) {
             throw StatementErrors.messageTooShort();
         }

@@ -37,7 +37,7 @@ public final class Charsets {
     }
 
     private static String name(@Nullable Object given, String role) {
-        var name = Encodings.canonical(text(given));
+        var name = Encodings.supported(text(given));
         if (name == null) {
             throw SqlErrors.invalidParameter(
                     "invalid %sencoding name \"%s\"".formatted(role, text(given)));

@@ -80,6 +80,7 @@ public final class ExclusionDdl {
                         .withExclusionOperators(operators)
                         .withIsDeferrable(constraint.attributes().deferrable());
         table.add(made);
+        ddl.reportImplicitIndex(table, "EXCLUDE", name);
         table.constraints.add(
                 KeyConstraintDdl.enforcedBy(
                         made, ddl.newOid(), ConstraintKind.EXCLUSION, constraint.attributes()));

@@ -149,6 +149,7 @@ public final class KeyConstraintDdl {
                         .withIsPrimary(key.isPrimary())
                         .withIsDeferrable(constraint.attributes().deferrable());
         table.add(made);
+        ddl.reportImplicitIndex(table, key.isPrimary() ? "PRIMARY KEY" : "UNIQUE", made.name());
         var kind = key.isPrimary() ? ConstraintKind.PRIMARY_KEY : ConstraintKind.UNIQUE;
         table.constraints.add(enforcedBy(made, ddl.newOid(), kind, constraint.attributes()));
         return made;

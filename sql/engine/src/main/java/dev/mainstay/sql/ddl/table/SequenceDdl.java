@@ -83,6 +83,10 @@ public final class SequenceDdl {
         if (new NameAvailability(ddl).exists(namespace, name, false)) {
             throw ObjectErrors.relationExists(name);
         }
+        ddl.reportImplicit(
+                table.oid,
+                "will create implicit sequence \"%s\" for serial column \"%s.%s\""
+                        .formatted(name, table.name, column));
         return draft.build();
     }
 

@@ -36,10 +36,7 @@ final class CursorCommands {
             CompiledStatement compiled,
             @Nullable Object[] arguments,
             StatementDispatcher dispatcher) {
-        if (!statement.isHold()
-                && !context.block.isOpen()
-                && !context.isInMultiStatementQuery
-                && !context.isInside()) {
+        if (!statement.isHold() && !context.isInBlock()) {
             throw TransactionCommands.notInBlock("DECLARE CURSOR");
         }
         if (statement.isHold()) {

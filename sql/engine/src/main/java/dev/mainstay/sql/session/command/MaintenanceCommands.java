@@ -54,11 +54,7 @@ final class MaintenanceCommands {
 
     /// Executes SET CONSTRAINTS. Constraints that become immediate are checked now.
     RunningStatement setConstraints(ConstraintsSetStmt statement) {
-        if (!context.block.isOpen() && !context.isInImplicitBlock && !context.isInside()) {
-            context.warn(
-                    SqlState.NO_ACTIVE_SQL_TRANSACTION,
-                    "SET CONSTRAINTS can only be used in transaction blocks");
-        }
+        context.warnIfNotInBlock("SET CONSTRAINTS");
         context.beginStatement(true);
         var constraints = new TreeSet<Integer>();
         for (var name : statement.constraints()) {

@@ -59,6 +59,9 @@ final class PreparedCommands {
 
     RunningStatement execute(ExecuteStmt statement, StatementSource source) {
         var named = context.statements.get(statement.name());
+        if (named.compiled.isEmpty()) {
+            return RunningStatement.done("EXECUTE");
+        }
         if (!context.postponed.appliesTo(named.compiled)) {
             return bind(statement, source, dispatcher::start);
         }

@@ -8,7 +8,6 @@ import dev.mainstay.sql.ast.SessionStmt.VariableSetStmt;
 import dev.mainstay.sql.ast.SessionStmt.VariableShowStmt;
 import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlErrors;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.session.RunningStatement;
 import dev.mainstay.sql.session.SessionContext;
 import dev.mainstay.sql.session.statement.CommandTag;
@@ -58,12 +57,8 @@ final class SettingCommands {
     }
 
     RunningStatement set(VariableSetStmt statement) {
-        boolean isAlone =
-                !context.block.isOpen() && !context.isInImplicitBlock && !context.isInFunction();
-        if (statement.isLocal() && isAlone) {
-            context.warn(
-                    SqlState.NO_ACTIVE_SQL_TRANSACTION,
-                    "SET LOCAL can only be used in transaction blocks");
+        if (statement.isLocal()) {
+            context.warnIfNotInBlock("SET LOCAL");
         }
         var name = String.valueOf(statement.name());
         boolean isLocal = statement.isLocal();
@@ -97,10 +92,8 @@ final class SettingCommands {
     /// Executes SET TRANSACTION and SET SESSION CHARACTERISTICS.
     private void setModes(String name, VariableSetStmt statement) {
         boolean isSession = name.toUpperCase(Locale.ROOT).startsWith("SESSION");
-        if (!isSession && !context.block.isOpen()) {
-            context.warn(
-                    SqlState.NO_ACTIVE_SQL_TRANSACTION,
-                    "SET TRANSACTION can only be used in transaction blocks");
+        if (!isSession) {
+            context.warnIfNotInBlock("SET TRANSACTION");
         }
         if (name.equals("TRANSACTION SNAPSHOT")) {
             context.modes.importSnapshot(texts(name, statement.args()).getFirst());
