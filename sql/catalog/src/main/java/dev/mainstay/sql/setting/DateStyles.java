@@ -24,7 +24,8 @@ final class DateStyles {
         if (words == null) {
             throw SettingValueParser.invalidValue(name, text).withDetail("List syntax is invalid.");
         }
-        for (var word : words) {
+        for (var written : words) {
+            var word = written.toLowerCase(Locale.ROOT);
             var newStyle = style(word);
             var newOrder = order(word);
             if (word.equals("default")) {
@@ -33,7 +34,7 @@ final class DateStyles {
             } else if (newStyle.equals("German")) {
                 impliedOrder = "DMY";
             } else if (newStyle.isEmpty() && newOrder.isEmpty()) {
-                throw unknown(name, text, word);
+                throw unknown(name, text, written);
             }
             isConflict |= !newStyle.isEmpty() && !style.isEmpty() && !style.equals(newStyle);
             isConflict |= !newOrder.isEmpty() && !order.isEmpty() && !order.equals(newOrder);

@@ -80,6 +80,7 @@ class SessionSettingsTest {
             datestyle|german, ymd|German, YMD
             datestyle|default, sql, dmy|SQL, DMY
             datestyle|german, default|German, MDY
+            datestyle|"SQL", "Euro"|SQL, DMY
             datestyle|default|ISO, MDY
             timezone|nope|22023 invalid value for parameter "TimeZone": "nope"
             timezone|europe/berlin|Europe/Berlin
