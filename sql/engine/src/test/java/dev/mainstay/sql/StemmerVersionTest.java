@@ -126,8 +126,20 @@ class StemmerVersionTest {
     }
 
     @Test
+    void anImport_isFound_ifItsRoleMayOnlyInsert() {
+        run("create table t (v tsvector); create role ann");
+        var asAnn = PREAMBLE_OF_18 + "set role ann;";
+        assertThat(ask("postgres", asAnn + "insert into t values ('add:1')")).contains("! 42501");
+        assertThat(ask("postgres", STEMS)).startsWith("'ad'|15");
+        run("grant insert on t to ann", asAnn + "copy t from stdin");
+        assertThat(count("added")).isEqualTo("2");
+    }
+
+    @Test
     void anImport_onlyWarns_ifItMayNotChangeTheQueries() {
         run("create table t (v tsvector); create role ann; grant all on t to ann");
+        assertOnlyWarns("set role ann; create temp table t (v tsvector);");
+        run("create policy p on t using (v @@ to_tsquery('english', 'added'))");
         assertOnlyWarns("set role ann;");
         replica.setFormat(4);
         assertOnlyWarns("");
@@ -137,7 +149,10 @@ class StemmerVersionTest {
 
     private void assertOnlyWarns(String preparation) {
         run(PREAMBLE_OF_18 + preparation + "copy t from stdin");
-        assertThat(client.notices).singleElement().asString().contains("may miss its rows");
+        assertThat(client.notices)
+                .singleElement()
+                .asString()
+                .contains("may miss its rows", "= 'both'");
         assertThat(ask("postgres", STEMS)).startsWith("'ad'|15");
     }
 }

@@ -17,6 +17,7 @@ import dev.mainstay.statemachine.Feature;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -70,34 +71,43 @@ public final class ImportedStems {
             // A concurrent statement has come first.
             return false;
         }
+        // The change reaches every session. Even a reader can fill a temporary table, and only the
+        // database's owner may change which rows a policy shows.
+        boolean isOwner = ddl.permissions().hasPrivilegesOf(database.owner());
         boolean isAllowed =
                 ddl.context.transaction().store().allows(Feature.STEMMERS_18)
-                        && ddl.permissions().hasPrivilegesOf(database.owner())
-                        && !storesResultsOfQueries(ddl.view());
+                        && (isOwner || table.session() == 0)
+                        && (isOwner || !makesQueries(ddl.view(), ImportedStems::policies))
+                        && !makesQueries(ddl.view(), ImportedStems::storedExpressions);
         if (isAllowed) {
             ddl.put(database.withFindsBothStems(true));
         }
+        // Naming the source's version now would hide the vectors that the load has computed here.
+        var outcome =
+                isAllowed
+                        ? "now looks for both"
+                        : "may miss its rows until you run ALTER DATABASE %s SET %s = 'both'"
+                                .formatted(
+                                        IdentifierQuoting.quote(database.name()),
+                                        PgDatabase.STEMMER_VERSION);
         ddl.warn(
                 SqlState.WARNING,
-                "table \"%s\" may get the stems of PostgreSQL 15 to 17 or those of 18, so text search %s; name the source with ALTER DATABASE %s SET %s = 15 or 18"
-                        .formatted(
-                                table.name(),
-                                isAllowed ? "now looks for both" : "may miss its rows",
-                                IdentifierQuoting.quote(database.name()),
-                                PgDatabase.STEMMER_VERSION));
+                "table \"%s\" may get the stems of PostgreSQL 15 to 17 or those of 18, so text search %s"
+                        .formatted(table.name(), outcome));
         return isAllowed;
     }
 
-    /// Returns whether stored rows or index entries may rely on `to_tsquery` or a relative. A
+    /// Returns whether the given expressions of any table may call `to_tsquery` or a relative. A
     /// routine's body is only text, so the search goes by names.
-    private static boolean storesResultsOfQueries(CatalogSnapshot catalog) {
+    private static boolean makesQueries(
+            CatalogSnapshot catalog, Function<Relation, Stream<String>> expressions) {
         var routines = new ArrayList<Routine>();
         var stored = new ArrayList<String>();
         for (var object : catalog.ownObjects()) {
             if (object instanceof Routine routine) {
                 routines.add(routine);
             } else if (object instanceof Relation table) {
-                expressions(table).forEach(stored::add);
+                expressions.apply(table).forEach(stored::add);
             }
         }
         var callees = new ArrayDeque<>(List.of("to_tsquery"));
@@ -117,7 +127,13 @@ public final class ImportedStems {
         return false;
     }
 
-    private static Stream<String> expressions(Relation table) {
+    private static Stream<String> policies(Relation table) {
+        return table.rowSecurity().policies().stream()
+                .map(policy -> policy.using() + " " + policy.check());
+    }
+
+    /// Returns the expressions on whose results stored rows or index entries rely.
+    private static Stream<String> storedExpressions(Relation table) {
         var texts = new ArrayList<@Nullable String>();
         table.columns().stream()
                 .filter(Column::isGenerated)

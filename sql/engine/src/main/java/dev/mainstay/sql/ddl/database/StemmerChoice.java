@@ -75,7 +75,7 @@ public final class StemmerChoice {
                     SqlState.WARNING,
                     isBoth
                             ? "REINDEX the indexes that call to_tsquery or its relatives"
-                            : "stored text search vectors keep their stems: compute them again unless they come from PostgreSQL %s, and REINDEX the indexes that call to_tsvector or to_tsquery"
+                            : "stored text search vectors keep their stems: recompute generated columns and the vectors that do not come from PostgreSQL %s, and REINDEX the indexes that call to_tsvector or to_tsquery"
                                     .formatted(value));
         }
         ddl.put(
