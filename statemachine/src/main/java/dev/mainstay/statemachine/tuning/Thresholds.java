@@ -6,6 +6,8 @@ package dev.mainstay.statemachine.tuning;
 ///
 /// A threshold chooses only how work is done, never its result. So a limit that users see is no
 /// threshold, and neither is a rule of apply, on which all members must agree.
+///
+/// The simulator chooses the thresholds anew for each seed, so no static object may depend on one.
 public final class Thresholds {
 
     /// The system property, whose only value is `tiny`.

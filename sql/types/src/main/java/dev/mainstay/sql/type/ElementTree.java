@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 /// change copies only the paths to its leaves, and shares all other nodes. Changing a Java array in
 /// place would need the proof that no variable, cursor or cache still holds the old value.
 final class ElementTree {
-    private static final int BITS = Thresholds.of(5, 2);
+    /// Nodes have room for so many bits even with tiny thresholds, so [#EMPTY] fits either size.
+    private static final int BITS_MAX = 5;
+
+    private static final int BITS = Thresholds.of(BITS_MAX, 2);
     private static final int WIDTH = 1 << BITS;
 
     /// Fills the slots that have no element or child, because null is an element.
@@ -41,7 +44,7 @@ final class ElementTree {
     }
 
     private static @Nullable Object[] newNode() {
-        @Nullable Object[] node = new @Nullable Object[WIDTH];
+        @Nullable Object[] node = new @Nullable Object[1 << BITS_MAX];
         Arrays.fill(node, UNUSED);
         return node;
     }
