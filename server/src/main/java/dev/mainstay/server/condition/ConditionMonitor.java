@@ -242,7 +242,7 @@ public final class ConditionMonitor implements MemberConditions, AutoCloseable {
 
     @Override
     public boolean isSlow(MemberId member) {
-        // A somewhat slow network makes a bad leader, but costs no session its locks.
+        // A somewhat slow network makes a bad leader, but a follower can work with it.
         return survey.noticeableDelay(member)
                 .filter(delay -> delay != Delay.NETWORK)
                 .or(() -> survey.seriousDelay(member))

@@ -57,6 +57,11 @@ final class GatewayLockSupport implements LeaderLink.LocalStore, RemoteSessionSe
     }
 
     @Override
+    public boolean hasSlowNetwork(String member) {
+        return named(member).anyMatch(one -> gateway.conditions().hasSlowNetwork(one.id()));
+    }
+
+    @Override
     public boolean seemsDead(String member) {
         return named(member).anyMatch(ExitProbe::seemsDead);
     }

@@ -24,6 +24,12 @@ final class GrantedLease {
     /// A node that is silent for more ticks may be dead, and would keep a row until its lease ends.
     private static final int SUSPECT_TICKS = 8;
 
+    /// So long a slow node may keep a session of another node waiting.
+    private static final Duration TOLERATED_WAIT = Duration.ofMillis(500);
+
+    /// The same if only its network is somewhat slow. That is enough for a short transaction.
+    private static final Duration TOLERATED_NETWORK_WAIT = Duration.ofSeconds(3);
+
     final TxnId id;
 
     private final RemoteSessionService.LocalLog members;
@@ -124,11 +130,17 @@ final class GrantedLease {
         if ((isSuspect() && members.isRemoved(node.member()))
                 || (!isConnected && isProbeDue() && members.seemsDead(node.member()))) {
             var _ = end();
-        } else if (!isEvicted
-                && (slowTicks > SLOW_TICKS || (slowTicks > 0 && members.isImpaired(node.member())))
-                && locks.delaysOthers(node.isBehind())) {
+        } else if (!isEvicted && doesHarm(node)) {
             evict(node.member());
         }
+    }
+
+    private boolean doesHarm(LeaseRenewal node) {
+        if (slowTicks > SLOW_TICKS || (slowTicks > 0 && members.isImpaired(node.member()))) {
+            return locks.delaysOthers(node.isBehind(), TOLERATED_WAIT);
+        }
+        return members.hasSlowNetwork(node.member())
+                && locks.delaysOthers(false, TOLERATED_NETWORK_WAIT);
     }
 
     /// A probe may take longer than a tick, so probes stop before they prolong the lease much.

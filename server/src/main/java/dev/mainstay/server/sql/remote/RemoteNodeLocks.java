@@ -11,6 +11,7 @@ import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.support.Deadline;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -53,8 +54,8 @@ final class RemoteNodeLocks {
     }
 
     /// See [LeaderLocks#delaysOthers]. Any thread.
-    boolean delaysOthers(boolean isBehind) {
-        return hasOwners() && service.locks().delaysOthers(owners(), isBehind);
+    boolean delaysOthers(boolean isBehind, Duration tolerated) {
+        return hasOwners() && service.locks().delaysOthers(owners(), isBehind, tolerated);
     }
 
     /// See [LeaderLocks#letOthersPass]. Any thread.

@@ -71,6 +71,8 @@ public final class RemoteSessionService {
         /// Returns whether the member with this name is clearly slower than a majority.
         boolean isSlow(String member);
 
+        boolean hasSlowNetwork(String member);
+
         /// Whether the member has been seriously slow for seconds, perhaps since before this term.
         boolean isImpaired(String member);
 

@@ -177,6 +177,18 @@ class LinkFaultsTest {
         nodes.isFollowerSlow = true;
         assertThat(there.ask(BUMP)).startsWith("UPDATE 1");
         assertThat(nodes.catchUps).hasValue(1);
+        assertEvictionBehindAHolder();
+        assertThat(there.ask(BUMP)).startsWith("! 57P03 this node is too slow");
+    }
+
+    @Test
+    void aNodeWithASlowNetwork_keepsNoOtherNodeWaitingForLong() {
+        nodes.isNetworkSlow = true;
+        assertThat(there.ask(BUMP)).startsWith("UPDATE 1");
+        assertEvictionBehindAHolder();
+    }
+
+    private void assertEvictionBehindAHolder() {
         try (var other = leader.connect()) {
             other.ask("begin; " + BUMP);
             var slow = start(there, "begin; " + BUMP);
@@ -188,7 +200,6 @@ class LinkFaultsTest {
             assertThat(healthy.join()).startsWith("UPDATE 1");
             assertThat(slow.join() + there.ask("commit")).contains("! 40001");
         }
-        assertThat(there.ask(BUMP)).startsWith("! 57P03 this node is too slow");
         assertThat(there.ask("select v from t")).startsWith("3");
     }
 }

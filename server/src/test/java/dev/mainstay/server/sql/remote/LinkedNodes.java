@@ -37,10 +37,11 @@ final class LinkedNodes implements LeaderLink.LocalStore, RemoteSessionService.L
     final FaultyNetwork network = new FaultyNetwork();
     final AtomicInteger catchUps = new AtomicInteger();
 
-    /// Volatile, like the next field: written by the test.
+    /// Volatile, like the next two fields: written by the test.
     volatile boolean isFollowerSlow;
 
     volatile boolean isFollowerRefusing;
+    volatile boolean isNetworkSlow;
 
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
 
@@ -130,6 +131,11 @@ final class LinkedNodes implements LeaderLink.LocalStore, RemoteSessionService.L
     @Override
     public boolean isSlow(String member) {
         return isFollowerSlow;
+    }
+
+    @Override
+    public boolean hasSlowNetwork(String member) {
+        return isNetworkSlow;
     }
 
     @Override

@@ -159,9 +159,9 @@ public final class LeaderLocks {
     }
 
     /// See [DelayedWaiters#exist].
-    public boolean delaysOthers(Collection<Owner> ofNode, boolean isBehind) {
+    public boolean delaysOthers(Collection<Owner> ofNode, boolean isBehind, Duration tolerated) {
         var slow = ofNode.stream().map(one -> one.owner).collect(Collectors.toSet());
-        return DelayedWaiters.exist(table, slow, isBehind);
+        return DelayedWaiters.exist(table, slow, isBehind, tolerated);
     }
 
     /// See [DelayedWaiters#letPass].
