@@ -100,7 +100,7 @@ public final class DdlRunner {
         }
     }
 
-    /// Restarts the statement, which then marks the index invalid. The new definition is accepted,
+    /// Restarts the statement, in which the index keeps its values. The new definition is accepted,
     /// as in PostgreSQL, so that the user can mend the rows and run REINDEX.
     public static final class RebuildFailure extends RuntimeException {
         private static final long serialVersionUID = 1;
