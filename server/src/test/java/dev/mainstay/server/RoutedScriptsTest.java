@@ -279,6 +279,7 @@ class RoutedScriptsTest {
                 strings = {
                     "select id from account for update",
                     "select id from account order by v limit 50 for update skip locked",
+                    "select id from account order by v offset 40 limit 3 for update",
                     "insert into account select generate_series(101, 200) on conflict do nothing",
                     "insert into account select generate_series(101, 200) on conflict (id) do"
                             + " update set v = 1",

@@ -61,7 +61,8 @@ final class LimitRows implements Rows {
                 count(offset, 0, "OFFSET", SqlState.INVALID_ROW_COUNT_IN_RESULT_OFFSET_CLAUSE);
         left = count(limit, Long.MAX_VALUE, "LIMIT", SqlState.INVALID_ROW_COUNT_IN_LIMIT_CLAUSE);
         last = null;
-        input.expect(Math.min(expected, left));
+        // The skipped rows are locked too.
+        input.expect(skipped + Math.min(Math.min(expected, left), Long.MAX_VALUE - skipped));
         for (long i = 0; i < skipped && left > 0; i++) {
             execution.checkCancelled();
             if (!input.skip()) {
