@@ -13,7 +13,9 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -105,6 +107,33 @@ class EmbeddingsTest {
         create(vectors, "v vector_l2_ops");
         build();
         assertFindsNearest(vectors, "v <->");
+    }
+
+    /// A join that rejects most rows reads far into the stream, and may want only one cluster.
+    @Tag("long")
+    @Tag("release")
+    @Test
+    void longStream_losesNoClusterAndNoDistantRow() {
+        var vectors = new ArrayList<double[]>();
+        around(new double[32], 1, 60).forEach(page -> vectors.addAll(around(page, 0.15, 70)));
+        create(vectors, "v vector_cosine_ops");
+        build();
+        var lost = new ArrayList<Integer>();
+        for (var vector : around(new double[32], 1, 2 * QUERIES)) {
+            var query = "select id from item order by v <=> '" + Arrays.toString(vector) + "'";
+            var exact = run(query);
+            long before = fetched();
+            // The scan does not learn this limit, so it begins with a small batch.
+            var rows = Set.copyOf(run("select * from (" + query + ") s limit (select 9999)"));
+            assertThat(fetched()).isGreaterThan(before);
+            IntStream.range(0, exact.size())
+                    .filter(rank -> !rows.contains(exact.get(rank)))
+                    .forEach(lost::add);
+        }
+        assertThat(lost)
+                .as("the ranks of the lost rows")
+                .hasSizeLessThan(35)
+                .allMatch(rank -> rank < 300);
     }
 
     /// @param jitter how much an embedding differs from one import to the next

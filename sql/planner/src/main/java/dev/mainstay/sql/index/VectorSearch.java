@@ -75,6 +75,10 @@ public final class VectorSearch implements NearestCandidates {
     /// Also starts at the query's own vector, if the graph has it.
     private HnswWalk begin(VectorNode top) {
         var begun = new HnswWalk(nodes, end, top, this::compareChain);
+        // On level 0 the chunks of one document can fill the whole beam. The sparser level 1 shows
+        // whether another cluster is nearer.
+        begun.descendTo(1);
+        var _ = begun.widen(Math.max(1, breadth * 3 / 5), _ -> true);
         begun.descendTo(0);
         var own = graph.byId.get(graph.plain.vectorId(graph.plain.key(query)));
         if (own != null && own.links.length > 0) {

@@ -41,6 +41,9 @@ public final class NearestScan implements Rows {
     /// A larger batch takes all rows, so that its distances need not stay in memory.
     private static final int BATCH_MAX = 100_000;
 
+    /// A search for up to so many rows seeks no spare ones.
+    private static final int SHORT_SEARCH_ROWS = 40;
+
     /// The default of `ivfflat.probes` is as thorough as that of `hnsw.ef_search`.
     private static final int EFFORT_PER_PROBE = 40;
 
@@ -217,11 +220,12 @@ public final class NearestScan implements Rows {
     private void fillBatch(long size) {
         // The ranks of the batch's rows, the greatest first.
         var batch = new PriorityQueue<Long>(Comparator.reverseOrder());
-        long kept = size > BATCH_MAX ? 0 : size;
+        long wanted = size > BATCH_MAX ? size : size + spareRows(returned + size);
+        long kept = size > BATCH_MAX ? 0 : wanted;
         found.forNearest(kept, batch::add);
         var from = nearestCandidates();
         while (from != null
-                && (batch.size() < size || DistanceQueue.rank(from.lower()) < batch.element())) {
+                && (batch.size() < wanted || DistanceQueue.rank(from.lower()) < batch.element())) {
             var row = fetch(from.next());
             // An own write may have given the row another vector than the candidate had.
             if (row != null && row.tag() != 0) {
@@ -241,6 +245,12 @@ public final class NearestScan implements Rows {
                 actual.entriesCompared += each.takeCompared();
             }
         }
+    }
+
+    /// Returns how many rows a batch seeks beyond its end. Far from the query the distances lie so
+    /// densely that some bound at the end of each batch is wrong.
+    private static long spareRows(long end) {
+        return Math.max(0, end - SHORT_SEARCH_ROWS) / 4;
     }
 
     /// Returns the source of the nearest candidate, or null if no candidate can pass the filter.
