@@ -2,6 +2,7 @@ package dev.mainstay.consensus.ratis;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -253,6 +254,15 @@ final class GroupGuard implements PeerRequests {
             return answer.getResult() == InstallSnapshotResult.IN_PROGRESS && hooks.isFetchFailing()
                     ? answer.toBuilder().setResult(FETCH_FAILS).build()
                     : answer;
+        }
+    }
+
+    @Override
+    public void awaitWrites() {
+        for (var lock : List.of(installing, voting, division)) {
+            synchronized (lock) {
+                // Each writer holds one of these locks until its file is in place.
+            }
         }
     }
 

@@ -134,6 +134,11 @@ final class GroupGuards implements PeerRequests {
     }
 
     @Override
+    public void awaitWrites() {
+        guards.values().forEach(GroupGuard::awaitWrites);
+    }
+
+    @Override
     public long term() {
         return hooks.term();
     }

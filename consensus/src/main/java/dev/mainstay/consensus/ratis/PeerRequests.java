@@ -54,6 +54,10 @@ interface PeerRequests {
         return new byte[0];
     }
 
+    /// Waits for the requests that still write a term or a configuration, after the server has
+    /// closed and refuses new ones.
+    default void awaitWrites() {}
+
     /// Returns a handler that passes requests straight to Ratis.
     static PeerRequests toRatis(RaftServer server) {
         return new PeerRequests() {

@@ -451,6 +451,10 @@ final class RaftPort implements RaftServerRpc {
         return type;
     }
 
+    void awaitWrites() {
+        requests.awaitWrites();
+    }
+
     @Override
     public void close() throws IOException {
         port.close();

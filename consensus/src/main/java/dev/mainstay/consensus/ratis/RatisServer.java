@@ -462,6 +462,11 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
         closeQuietly(server);
     }
 
+    /// See [PeerRequests#awaitWrites].
+    void awaitWrites() {
+        ((RaftPort) server.getServerRpc()).awaitWrites();
+    }
+
     private static void closeQuietly(@Nullable RaftServer server) {
         if (server == null) {
             return;

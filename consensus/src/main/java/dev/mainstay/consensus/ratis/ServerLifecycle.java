@@ -3,6 +3,8 @@ package dev.mainstay.consensus.ratis;
 import dev.mainstay.consensus.CannotStartException;
 import dev.mainstay.consensus.LogOperationException;
 import dev.mainstay.consensus.LogOperationException.Kind;
+import java.io.IOException;
+import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -12,6 +14,7 @@ import org.slf4j.LoggerFactory;
 final class ServerLifecycle {
 
     private static final Logger LOG = LoggerFactory.getLogger(ServerLifecycle.class);
+    private static final long WRITE_MILLIS_MAX = 120_000;
 
     private final RatisServer.Plan plan;
 
@@ -42,6 +45,16 @@ final class ServerLifecycle {
         LOG.warn("restarting Raft on this node: {}", why);
         current = null;
         server.close();
+        try {
+            // On a slow disk, the old server would otherwise replace the new server's files.
+            var _ =
+                    UninterruptibleTask.await(
+                            Executors.callable(server::awaitWrites),
+                            WRITE_MILLIS_MAX,
+                            "Raft cannot restart, because a write to the disk hangs");
+        } catch (IOException e) {
+            throw new CannotStartException(String.valueOf(e.getMessage()), e);
+        }
         whileStopped.run();
         start(events);
     }
