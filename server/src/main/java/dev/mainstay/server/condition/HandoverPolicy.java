@@ -26,7 +26,7 @@ final class HandoverPolicy {
 
     private static final int DOUBLINGS_MAX = 7;
 
-    /// A delay that is noticeable but not serious must last this many times longer.
+    /// A delay that is noticeable but not serious must last up to this many times longer.
     private static final int MILD_FACTOR = 4;
 
     record Handover(MemberId successor, String reason) {}
@@ -70,7 +70,7 @@ final class HandoverPolicy {
                 unreachable.isPresent()
                         || survey.seriousDelay(self).isPresent()
                         || survey.hasSlowNetwork(self);
-        boolean isOverdue = ages.hasLasted(wait.multipliedBy(MILD_FACTOR), "trouble", attempts);
+        boolean isOverdue = ages.hasLasted(prolonged(wait, survey), "trouble", attempts);
         if (!isOverdue && !(isSerious && ages.hasLasted(wait, "serious trouble", attempts))) {
             return null;
         }
@@ -81,6 +81,18 @@ final class HandoverPolicy {
         ledWithoutTrouble = Duration.ZERO;
         sinceHandover = Duration.ZERO;
         return new Handover(successor, reason.get());
+    }
+
+    /// The nearer the syncs come to a serious delay, the shorter is the wait. Writers thus get
+    /// about the same number of slow syncs before the handover.
+    private Duration prolonged(Duration wait, Survey survey) {
+        long serious = Delay.SYNC.serious;
+        long millis =
+                survey.isWorse(self, Delay.SYNC, Delay.SYNC.noticeable)
+                        ? survey.of(self).getSyncMillis()
+                        : 0;
+        return wait.multipliedBy(serious)
+                .dividedBy(Math.clamp(millis, serious / MILD_FACTOR, serious));
     }
 
     private void forget(boolean leads, Duration elapsed) {

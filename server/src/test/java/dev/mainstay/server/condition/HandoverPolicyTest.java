@@ -57,6 +57,13 @@ class HandoverPolicyTest {
     }
 
     @Test
+    void aNearlySeriousDelay_needNotLastMuchLonger() {
+        reports.of(N0).setSyncMillis(400);
+
+        assertThat(successorsIn(3)).hasSize(1);
+    }
+
+    @Test
     void aLeader_stays_ifCommitsWouldStillWaitForASlowDisk() {
         reports.of(N0).setSyncMillis(1_500);
         reports.of(N1).setSyncMillis(600);
