@@ -100,7 +100,7 @@ class DriverHabitsTest {
     void bytesBehindAnEmptyArrayOrRange_areRefused() throws IOException {
         try (var client = new RawClient(server.port(), "postgres")) {
             var bind = "P '' select $1::%s | B '' '' 0x%s | S";
-            assertThat(client.run(bind.formatted("int4range", "0100"))).contains("22P03");
+            assertThat(client.run(bind.formatted("int4range", "0100"))).contains("08P01");
             assertThat(client.run(bind.formatted("int[]", "00000000000000000000001700")))
                     .contains("22P03");
         }

@@ -46,6 +46,11 @@ public final class BinaryInput {
                 SqlState.INVALID_BINARY_REPRESENTATION, "incorrect binary data format");
     }
 
+    /// PostgreSQL's ranges and multiranges check for the end of their input themselves.
+    static SqlException bytesBehindRange() {
+        return new SqlException(SqlState.PROTOCOL_VIOLATION, "invalid message format");
+    }
+
     /// Reads the next length-prefixed value of an array or a row.
     static @Nullable Object value(ByteBuffer in, PgType type, int typmod, Reader reader) {
         Interrupts.check();

@@ -136,7 +136,7 @@ public record MultirangeCodec(PgType range, RangeCodec ranges) implements Codec 
                 }
             }
             if (in.hasRemaining()) {
-                throw BinaryInput.malformed();
+                throw BinaryInput.bytesBehindRange();
             }
             return of(parts);
         } catch (BufferUnderflowException e) {

@@ -80,7 +80,7 @@ public record RangeCodec(PgType element, boolean isDiscrete) implements Codec {
             int flags = in.get();
             if ((flags & EMPTY) != 0) {
                 if (in.hasRemaining()) {
-                    throw BinaryInput.malformed();
+                    throw BinaryInput.bytesBehindRange();
                 }
                 return PgRange.EMPTY;
             }
@@ -93,7 +93,7 @@ public record RangeCodec(PgType element, boolean isDiscrete) implements Codec {
                             ? null
                             : BinaryInput.value(in, element, typmod, reader);
             if (in.hasRemaining()) {
-                throw BinaryInput.malformed();
+                throw BinaryInput.bytesBehindRange();
             }
             return order().between(
                             new Bound(lower, (flags & LOWER_INCLUSIVE) != 0, true),
