@@ -24,10 +24,10 @@ final class GrantedLease {
     /// A node that is silent for more ticks may be dead, and would keep a row until its lease ends.
     private static final int SUSPECT_TICKS = 8;
 
-    /// So long a slow node may keep a session of another node waiting.
+    /// A slow node may keep a session of another node waiting for this time.
     private static final Duration TOLERATED_WAIT = Duration.ofMillis(500);
 
-    /// The same if only its network is somewhat slow. That is enough for a short transaction.
+    /// A node whose only fault is a somewhat slow network gets time for a short transaction.
     private static final Duration TOLERATED_NETWORK_WAIT = Duration.ofSeconds(3);
 
     final TxnId id;

@@ -47,7 +47,7 @@ final class RemoteLockOwner implements LockOwner {
     private long deadlockMillis = DEFAULT_DEADLOCK_MILLIS;
     private @Nullable Long firstAskedNanos;
 
-    /// Whether the leader has other values of the previous two fields.
+    /// Whether the deadlock timeout or the age of the request has yet to be sent to the leader.
     private boolean hasNewTimes;
 
     /// Whether the leader knows this owner. Guarded by the monitor of the stream's cache.
