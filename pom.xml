@@ -10,6 +10,7 @@
     <module>consensus</module>
     <module>statemachine</module>
     <module>sql</module>
+    <module>client/proto</module>
     <module>client</module>
     <module>server</module>
     <module>jepsen</module>
@@ -45,6 +46,7 @@
       <dependency><groupId>dev.mainstay</groupId><artifactId>statemachine</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>dev.mainstay</groupId><artifactId>sql-engine</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.mainstay</groupId><artifactId>sql-engine</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      <dependency><groupId>dev.mainstay</groupId><artifactId>client-proto</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.mainstay</groupId><artifactId>client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-common</artifactId><version>${ratis.version}</version></dependency>

@@ -5,6 +5,7 @@
   <artifactId>bench</artifactId>
   <dependencies>
     <dependency><groupId>dev.mainstay</groupId><artifactId>client</artifactId></dependency>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>client-proto</artifactId></dependency>
     <dependency><groupId>dev.mainstay</groupId><artifactId>support</artifactId></dependency>
     <dependency><groupId>dev.mainstay</groupId><artifactId>jepsen</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>

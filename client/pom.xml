@@ -10,9 +10,9 @@
   <dependencies>
     <dependency><groupId>dev.mainstay</groupId><artifactId>support</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.mainstay</groupId><artifactId>support</artifactId><type>test-jar</type></dependency>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>client-proto</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-api</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId></dependency>
-    <dependency><groupId>io.grpc</groupId><artifactId>grpc-protobuf</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-common</artifactId></dependency>
@@ -40,17 +40,77 @@
           </execution>
         </executions>
       </plugin>
-      <plugin><groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId></plugin>
-      <!-- Tests look into packages that the module hides, so they run on the class path. -->
       <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
+        <!-- The jar of the last build would count as up to date, and be shaded a second time. -->
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions><execution><id>stale-jars</id><phase>prepare-package</phase></execution></executions>
+      </plugin>
+      <plugin>
+        <!-- "The jar" in DESIGN.md explains this. src/main/resources/META-INF/NOTICE names what is bundled. -->
+        <artifactId>maven-shade-plugin</artifactId>
+        <version>3.6.2</version>
         <executions>
-          <execution><id>default-testCompile</id><configuration><useModulePath>false</useModulePath></configuration></execution>
+          <execution>
+            <goals><goal>shade</goal></goals>
+            <configuration>
+              <artifactSet>
+                <includes>
+                  <include>dev.mainstay:client-proto</include>
+                  <include>com.google.code.gson</include>
+                  <include>com.google.guava</include>
+                  <include>com.google.protobuf</include>
+                  <include>io.grpc</include>
+                  <include>io.netty</include>
+                  <include>io.perfmark</include>
+                </includes>
+              </artifactSet>
+              <relocations>
+                <relocation><pattern>dev.mainstay.client.proto.</pattern><shadedPattern>dev.mainstay.shaded.proto.</shadedPattern></relocation>
+                <relocation><pattern>com.google.</pattern><shadedPattern>dev.mainstay.shaded.com.google.</shadedPattern></relocation>
+                <relocation><pattern>io.grpc.</pattern><shadedPattern>dev.mainstay.shaded.io.grpc.</shadedPattern></relocation>
+                <relocation><pattern>io.netty.</pattern><shadedPattern>dev.mainstay.shaded.io.netty.</shadedPattern></relocation>
+                <relocation><pattern>io.perfmark.</pattern><shadedPattern>dev.mainstay.shaded.io.perfmark.</shadedPattern></relocation>
+                <relocation><pattern>META-INF/LICENSE</pattern><shadedPattern>META-INF/LICENSE-Apache</shadedPattern></relocation>
+              </relocations>
+              <filters>
+                <filter>
+                  <!-- Any other file would keep its name, and could hide or extend the application's copy of a library. -->
+                  <artifact>*:*</artifact>
+                  <includes>
+                    <include>com/**</include>
+                    <include>dev/**</include>
+                    <include>io/**</include>
+                    <include>META-INF/LICENSE</include>
+                    <include>META-INF/NOTICE</include>
+                    <include>META-INF/services/io.grpc.*</include>
+                    <include>META-INF/services/java.sql.Driver</include>
+                    <include>META-INF/spring.factories</include>
+                  </includes>
+                </filter>
+                <filter><artifact>com.google.guava:failureaccess</artifact><excludes><exclude>META-INF/LICENSE</exclude></excludes></filter>
+              </filters>
+              <transformers>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer"/>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
+              </transformers>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration><useModulePath>false</useModulePath></configuration>
+        <groupId>org.moditect</groupId>
+        <artifactId>moditect-maven-plugin</artifactId>
+        <version>1.2.2.Final</version>
+        <executions>
+          <execution>
+            <phase>package</phase>
+            <goals><goal>add-module-info</goal></goals>
+            <configuration>
+              <module><moduleInfoFile>${project.basedir}/src/main/module/module-info.java</moduleInfoFile></module>
+              <overwriteExistingFiles>true</overwriteExistingFiles>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

@@ -11,7 +11,9 @@
     <dependency><groupId>dev.mainstay</groupId><artifactId>statemachine</artifactId></dependency>
     <dependency><groupId>dev.mainstay</groupId><artifactId>statemachine</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>dev.mainstay</groupId><artifactId>sql-engine</artifactId></dependency>
-    <dependency><groupId>dev.mainstay</groupId><artifactId>client</artifactId></dependency>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>client-proto</artifactId></dependency>
+    <!-- For the tests, and for programs that take target/lib as their class path. -->
+    <dependency><groupId>dev.mainstay</groupId><artifactId>client</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-api</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-protobuf</artifactId></dependency>

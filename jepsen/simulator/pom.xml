@@ -12,6 +12,7 @@
     <dependency><groupId>dev.mainstay</groupId><artifactId>statemachine</artifactId></dependency>
     <dependency><groupId>dev.mainstay</groupId><artifactId>statemachine</artifactId><type>test-jar</type><scope>compile</scope></dependency>
     <dependency><groupId>dev.mainstay</groupId><artifactId>client</artifactId></dependency>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>client-proto</artifactId></dependency>
     <dependency><groupId>dev.mainstay</groupId><artifactId>server</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>dev.mainstay</groupId><artifactId>jepsen</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId></dependency>

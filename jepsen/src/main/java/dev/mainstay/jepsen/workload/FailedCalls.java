@@ -114,8 +114,15 @@ record FailedCalls(Event.Type type, OpFailure failure) {
         return kind(status(e));
     }
 
+    /// Reads the code from the cause's message, because the SDK has its own copy of gRPC's classes.
     private static Status status(MainstayException e) {
-        return e.getCause() == null ? Status.UNKNOWN : Status.fromThrowable(e.getCause());
+        for (var cause = e.getCause(); cause != null; cause = cause.getCause()) {
+            if (cause.getClass().getSimpleName().matches("Status(Runtime)?Exception")) {
+                var code = String.valueOf(cause.getMessage()).split(":", 2)[0];
+                return Status.Code.valueOf(code).toStatus();
+            }
+        }
+        return Status.UNKNOWN;
     }
 
     private static OpFailure.Kind kind(Status status) {

@@ -37,7 +37,7 @@ class CheckoutCommandTest {
                         "statemachine",
                         "sql",
                         "sql/engine",
-                        "client",
+                        "client", "client/proto",
                         "server")) {
             touch(module + "/pom.xml", SOURCES);
             touch(module + "/src/main", SOURCES);

@@ -83,7 +83,7 @@ class BuildTest {
         run(
                 folder,
                 "mkdir bin; for m in consensus/support consensus statemachine sql sql/engine"
-                        + " client server;"
+                        + " client client/proto server;"
                         + " do mkdir -p $m/src/main; touch $m/pom.xml $m/src/main/Plan.java; done");
         for (var file : List.of("pom.xml", ".gitattributes", "bin/build-info")) {
             Files.copy(
