@@ -6,6 +6,7 @@
   <properties>
     <!-- What programs that use it run on. -->
     <maven.compiler.release>17</maven.compiler.release>
+    <spring.version>6.2.12</spring.version>
   </properties>
   <dependencies>
     <dependency><groupId>dev.mainstay</groupId><artifactId>support</artifactId><scope>test</scope></dependency>
@@ -19,6 +20,10 @@
     <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId></dependency>
+    <!-- The compiler reads the annotations in the driver's classes. -->
+    <dependency><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>org.springframework</groupId><artifactId>spring-beans</artifactId><version>${spring.version}</version><scope>provided</scope></dependency>
+    <dependency><groupId>org.springframework</groupId><artifactId>spring-context</artifactId><version>${spring.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-inprocess</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
@@ -106,7 +111,13 @@
             <phase>package</phase>
             <goals><goal>add-module-info</goal></goals>
             <configuration>
-              <module><moduleInfoFile>${project.basedir}/src/main/module/module-info.java</moduleInfoFile></module>
+              <modules>
+                <module>
+                  <file>${project.basedir}/target/${project.build.finalName}.jar</file>
+                  <moduleInfoFile>${project.basedir}/src/main/module/module-info.java</moduleInfoFile>
+                </module>
+              </modules>
+              <outputDirectory>${project.basedir}/target</outputDirectory>
               <overwriteExistingFiles>true</overwriteExistingFiles>
             </configuration>
           </execution>

@@ -8,6 +8,12 @@ module dev.mainstay.client {
 
     exports dev.mainstay.client;
 
+    // Spring Boot creates the class that META-INF/spring.factories names.
+    requires static spring.beans;
+    requires static spring.context;
+
+    opens dev.mainstay.client.spring;
+
     // The rest is for gRPC, Netty and protobuf.
     requires java.management;
     requires java.naming;

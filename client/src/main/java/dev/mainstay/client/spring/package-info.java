@@ -1,0 +1,5 @@
+/// Tells Spring Boot about the JDBC driver. Only Spring Boot loads this package.
+@NullMarked
+package dev.mainstay.client.spring;
+
+import org.jspecify.annotations.NullMarked;
