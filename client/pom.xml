@@ -51,6 +51,30 @@
         <executions><execution><id>stale-jars</id><phase>prepare-package</phase></execution></executions>
       </plugin>
       <plugin>
+        <!-- javac would refuse a descriptor that does not require the bundled libraries. The descriptor goes below
+             META-INF/versions, where shading keeps it; adding it afterwards would compress the large jar twice. -->
+        <groupId>org.moditect</groupId>
+        <artifactId>moditect-maven-plugin</artifactId>
+        <version>1.2.2.Final</version>
+        <executions>
+          <execution>
+            <phase>package</phase>
+            <goals><goal>add-module-info</goal></goals>
+            <configuration>
+              <modules>
+                <module>
+                  <file>${project.basedir}/target/${project.build.finalName}.jar</file>
+                  <moduleInfoFile>${project.basedir}/src/main/module/module-info.java</moduleInfoFile>
+                </module>
+              </modules>
+              <outputDirectory>${project.basedir}/target</outputDirectory>
+              <jvmVersion>17</jvmVersion>
+              <overwriteExistingFiles>true</overwriteExistingFiles>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <!-- "The jar" in DESIGN.md explains this. src/main/resources/META-INF/NOTICE names what is bundled. -->
         <artifactId>maven-shade-plugin</artifactId>
         <version>3.6.2</version>
@@ -90,35 +114,17 @@
                     <include>META-INF/services/io.grpc.*</include>
                     <include>META-INF/services/java.sql.Driver</include>
                     <include>META-INF/spring.factories</include>
+                    <include>META-INF/versions/17/module-info.class</include>
                   </includes>
                 </filter>
                 <filter><artifact>com.google.guava:failureaccess</artifact><excludes><exclude>META-INF/LICENSE</exclude></excludes></filter>
               </filters>
               <transformers>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer"/>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
+                  <manifestEntries><Multi-Release>true</Multi-Release></manifestEntries>
+                </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
               </transformers>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.moditect</groupId>
-        <artifactId>moditect-maven-plugin</artifactId>
-        <version>1.2.2.Final</version>
-        <executions>
-          <execution>
-            <phase>package</phase>
-            <goals><goal>add-module-info</goal></goals>
-            <configuration>
-              <modules>
-                <module>
-                  <file>${project.basedir}/target/${project.build.finalName}.jar</file>
-                  <moduleInfoFile>${project.basedir}/src/main/module/module-info.java</moduleInfoFile>
-                </module>
-              </modules>
-              <outputDirectory>${project.basedir}/target</outputDirectory>
-              <overwriteExistingFiles>true</overwriteExistingFiles>
             </configuration>
           </execution>
         </executions>

@@ -13,7 +13,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 /// This class changes the beans that the properties are bound to. The environment would not do: a
 /// test adds its URL after the initializers have run, and a second data source has its own prefix.
 public final class DriverInitializer
-        implements ApplicationContextInitializer<ConfigurableApplicationContext>, BeanPostProcessor {
+        implements ApplicationContextInitializer<ConfigurableApplicationContext>,
+                BeanPostProcessor {
 
     /// Spring Boot 3 and 4 have these classes in different packages.
     private static final Set<String> PROPERTIES =
@@ -30,8 +31,10 @@ public final class DriverInitializer
             var properties = PropertyAccessorFactory.forBeanPropertyAccess(bean);
             if (properties.getPropertyValue("url") instanceof String url
                     && url.startsWith("jdbc:mainstay:")
-                    && !(properties.getPropertyValue("driverClassName") instanceof String driver && !driver.isBlank())) {
-                properties.setPropertyValue("driverClassName", "dev.mainstay.client.jdbc.MainstayDriver");
+                    && !(properties.getPropertyValue("driverClassName") instanceof String driver
+                            && !driver.isBlank())) {
+                properties.setPropertyValue(
+                        "driverClassName", "dev.mainstay.client.jdbc.MainstayDriver");
             }
         }
         return bean;
@@ -39,7 +42,8 @@ public final class DriverInitializer
 
     private static boolean holdsJdbcUrl(@Nullable Class<?> type) {
         return type != null
-                && ((type.getName().startsWith("org.springframework.boot.") && PROPERTIES.contains(type.getSimpleName()))
+                && ((type.getName().startsWith("org.springframework.boot.")
+                                && PROPERTIES.contains(type.getSimpleName()))
                         || holdsJdbcUrl(type.getSuperclass()));
     }
 }

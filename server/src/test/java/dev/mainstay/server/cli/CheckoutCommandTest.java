@@ -37,7 +37,8 @@ class CheckoutCommandTest {
                         "statemachine",
                         "sql",
                         "sql/engine",
-                        "client", "client/proto",
+                        "client",
+                        "client/proto",
                         "server")) {
             touch(module + "/pom.xml", SOURCES);
             touch(module + "/src/main", SOURCES);
