@@ -1,9 +1,9 @@
 package dev.mainstay.consensus.ratis;
 
 import dev.mainstay.consensus.Member;
+import dev.mainstay.support.NetworkPartition;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.Socket;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
@@ -68,7 +68,7 @@ final class DeadLeaderDetector {
     }
 
     static boolean isRefused(String address) throws IOException {
-        try (var socket = new Socket()) {
+        try (var socket = NetworkPartition.newSocket()) {
             socket.connect(Member.socketAddress(address), CONNECT_MILLIS_MAX);
             return false;
         } catch (ConnectException _) {

@@ -2,6 +2,7 @@ package dev.mainstay.consensus.ratis;
 
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.PeerEncryption;
+import dev.mainstay.support.NetworkPartition;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.DataInputStream;
@@ -151,7 +152,7 @@ final class MemberConnection implements Closeable {
 
     /// Connects, and sends the greeting. Reads time out after three seconds of silence.
     PeerEncryption.Streams connect() throws IOException {
-        var made = new Socket();
+        var made = NetworkPartition.newSocket();
         socket.set(made);
         if (isClosed) {
             throw new InterruptedIOException("closed");

@@ -3,13 +3,13 @@ package dev.mainstay.server.condition;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.ReplicatedLog;
 import dev.mainstay.server.condition.FailedConnection.Port;
+import dev.mainstay.support.NetworkPartition;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.EOFException;
 import java.io.IOException;
-import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -97,7 +97,7 @@ public record PortProbes(
     }
 
     private static void greet(String address) throws IOException {
-        try (var socket = new Socket()) {
+        try (var socket = NetworkPartition.newSocket()) {
             socket.connect(Member.socketAddress(address), CONNECT_MILLIS);
             socket.setSoTimeout(CONNECT_MILLIS);
             socket.getOutputStream()

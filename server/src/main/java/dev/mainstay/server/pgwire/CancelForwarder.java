@@ -3,8 +3,8 @@ package dev.mainstay.server.pgwire;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.Membership;
+import dev.mainstay.support.NetworkPartition;
 import java.io.IOException;
-import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -42,7 +42,7 @@ public final class CancelForwarder implements PgPort.RemoteCancel {
     }
 
     private static void send(String address, int processId, CancelKey key) {
-        try (var socket = new Socket()) {
+        try (var socket = NetworkPartition.newSocket()) {
             socket.connect(Member.socketAddress(address), TIMEOUT_MILLIS);
             var secret = key.bytes();
             var request = ByteBuffer.allocate(HEADER_BYTES + secret.length);

@@ -75,7 +75,7 @@ public final class GrpcPort {
             builder.sslContext(encryption);
         }
         return builder.eventLoopGroup(threads.loops())
-                .channelType(threads.clientChannel())
+                .channelFactory(PartitionHandler.channels(threads.clientChannel()))
                 .directExecutor()
                 .maxInboundMessageSize(PEER_MESSAGE_BYTES_MAX)
                 // Detects a peer that vanished without closing. gRPC allows no shorter

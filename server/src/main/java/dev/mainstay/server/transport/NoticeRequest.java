@@ -2,6 +2,7 @@ package dev.mainstay.server.transport;
 
 import com.google.common.net.HostAndPort;
 import com.google.common.primitives.Bytes;
+import dev.mainstay.support.NetworkPartition;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandler;
@@ -9,7 +10,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -45,7 +45,7 @@ public final class NoticeRequest extends ByteToMessageDecoder {
     public static String ask(String address, String nonce, Duration connect, Duration answer)
             throws IOException {
         assert nonce.length() == NONCE_BYTES : nonce;
-        try (var socket = new Socket()) {
+        try (var socket = NetworkPartition.newSocket()) {
             var node = HostAndPort.fromString(address);
 
             socket.connect(

@@ -7,10 +7,15 @@ import dev.mainstay.server.cli.start.StandbySource;
 import dev.mainstay.server.cli.start.StartRefused;
 import dev.mainstay.server.cli.terminal.CommandFailure;
 import dev.mainstay.server.cli.terminal.HelpCommand;
+import dev.mainstay.server.cli.terminal.Terminal;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.ConfigLoader;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +25,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
 
-/// The subcommands of `mainstay cluster`. Node numbers count from 0.
+/// The subcommands of `mainstay cluster`.
 @Command(
         name = "cluster",
         mixinStandardHelpOptions = true,
@@ -28,6 +33,9 @@ import picocli.CommandLine.ScopeType;
         synopsisSubcommandLabel = "VERB",
         description = "Runs a cluster on this machine, for development and tests.")
 public final class ClusterCommand {
+
+    private static final String NODE = "A name such as n2, its number, or leader.";
+    private static final Duration FOLLOW_POLL = Duration.ofMillis(200);
 
     private final NodeStarter starter;
 
@@ -149,39 +157,107 @@ public final class ClusterCommand {
             name = "kill",
             mixinStandardHelpOptions = true,
             description = "Kills node N with SIGKILL.")
-    int kill(@Parameters(paramLabel = "N") int number)
+    int kill(@Parameters(paramLabel = "N", description = NODE) String name)
             throws CommandFailure, BadConfig, IOException, InterruptedException {
-        var cluster = cluster();
-        return cluster.kill(cluster.node(number));
+        return cluster().kill(node(name));
     }
 
     @Command(
             name = "restart",
             mixinStandardHelpOptions = true,
             description = "Stops node N if it runs, and starts it.")
-    int restart(@Parameters(paramLabel = "N") int number)
+    int restart(@Parameters(paramLabel = "N", description = NODE) String name)
             throws CommandFailure, BadConfig, IOException, InterruptedException {
-        var cluster = cluster();
-        return cluster.restart(cluster.node(number));
+        return cluster().restart(node(name));
     }
 
     @Command(
             name = "pause",
             mixinStandardHelpOptions = true,
             description = "Freezes node N with SIGSTOP.")
-    int pause(@Parameters(paramLabel = "N") int number)
+    int pause(@Parameters(paramLabel = "N", description = NODE) String name)
             throws CommandFailure, BadConfig, IOException, InterruptedException {
-        cluster().node(number).signal("STOP");
+        node(name).signal("STOP");
         return 0;
     }
 
     @Command(
             name = "resume",
             mixinStandardHelpOptions = true,
-            description = "Lets the paused node N continue.")
-    int resume(@Parameters(paramLabel = "N") int number)
+            description = "Lets the paused node N continue; without N, all paused nodes.")
+    int resume(
+            @Parameters(paramLabel = "N", arity = "0..1", description = NODE) @Nullable String name)
             throws CommandFailure, BadConfig, IOException, InterruptedException {
-        cluster().node(number).signal("CONT");
+        // After `pause leader` another node leads, so `resume leader` cannot mean that one.
+        if (name != null && !name.equals(LocalCluster.LEADER)) {
+            node(name).signal("CONT");
+            return 0;
+        }
+        for (var node : cluster().nodes()) {
+            if (node.isRunning()) {
+                node.signal("CONT");
+            }
+        }
+        return 0;
+    }
+
+    @Command(
+            name = "partition",
+            mixinStandardHelpOptions = true,
+            description = "Cuts these nodes off from the other nodes. Clients still reach all.")
+    int partition(
+            @Parameters(paramLabel = "N", arity = "1..*", description = NODE) List<String> names)
+            throws CommandFailure, BadConfig, IOException, InterruptedException {
+        return cluster().partition(nodes(names));
+    }
+
+    @Command(name = "heal", mixinStandardHelpOptions = true, description = "Ends all partitions.")
+    int heal() throws CommandFailure, IOException, InterruptedException {
+        var _ = folder().read();
+        Terminal.print(
+                folder().partition().heal() ? "the partition is healed" : "there is no partition");
+        return 0;
+    }
+
+    @Command(
+            name = "leader",
+            mixinStandardHelpOptions = true,
+            description = "Waits for a leader, and prints its name.")
+    int leader() throws CommandFailure, BadConfig, IOException, InterruptedException {
+        Terminal.print(cluster().node(LocalCluster.LEADER).name());
+        return 0;
+    }
+
+    @Command(
+            name = "logs",
+            mixinStandardHelpOptions = true,
+            description = "Prints the end of the journals of these nodes, or of all, by time.")
+    int logs(
+            @Parameters(paramLabel = "N", arity = "0..*", description = NODE)
+                    @Nullable List<String> names,
+            @Option(
+                            names = {"-n", "--lines"},
+                            paramLabel = "COUNT",
+                            defaultValue = "50",
+                            description = "Lines of each journal (default: 50).")
+                    int lines,
+            @Option(
+                            names = {"-f", "--follow"},
+                            description = "Print new lines until Ctrl-C.")
+                    boolean isFollowing)
+            throws CommandFailure, BadConfig, IOException, InterruptedException {
+        if (lines < 0) {
+            throw new CommandFailure("--lines cannot be negative");
+        }
+        var tails = new ArrayList<JournalTail>();
+        for (var node : names == null ? cluster().nodes() : nodes(names)) {
+            tails.add(new JournalTail(node.name(), node.journal(), lines));
+        }
+        JournalTail.print(tails, Terminal::print);
+        while (isFollowing && !Terminal.isClosed() && Files.exists(folder().path())) {
+            Thread.sleep(FOLLOW_POLL);
+            JournalTail.print(tails, Terminal::print);
+        }
         return 0;
     }
 
@@ -189,10 +265,9 @@ public final class ClusterCommand {
             name = "replace",
             mixinStandardHelpOptions = true,
             description = "Erases node N's data and brings it back as a new member.")
-    int replace(@Parameters(paramLabel = "N") int number)
+    int replace(@Parameters(paramLabel = "N", description = NODE) String name)
             throws CommandFailure, BadConfig, IOException, InterruptedException {
-        var cluster = cluster();
-        return cluster.replace(cluster.node(number));
+        return cluster().replace(node(name));
     }
 
     @Command(
@@ -203,12 +278,11 @@ public final class ClusterCommand {
                 "The other nodes are erased and join it."
             })
     int recover(
-            @Parameters(paramLabel = "N") int number,
+            @Parameters(paramLabel = "N", description = NODE) String name,
             @Mixin IntentOptions intent,
             @Option(names = "--yes", description = "Do not ask for confirmation.") boolean isAgreed)
             throws CommandFailure, BadConfig, StartRefused, IOException, InterruptedException {
-        var cluster = cluster();
-        return cluster.recover(cluster.node(number), intent, isAgreed);
+        return cluster().recover(node(name), intent, isAgreed);
     }
 
     @Command(
@@ -219,12 +293,32 @@ public final class ClusterCommand {
         return cluster().destroy();
     }
 
+    private ClusterNode node(String name)
+            throws CommandFailure, BadConfig, IOException, InterruptedException {
+        var node = cluster().node(name);
+        if (name.equals(LocalCluster.LEADER)) {
+            Terminal.print("the leader is " + node.name());
+        }
+        return node;
+    }
+
+    private List<ClusterNode> nodes(List<String> names)
+            throws CommandFailure, BadConfig, IOException, InterruptedException {
+        var nodes = new TreeMap<String, ClusterNode>();
+        for (var name : names) {
+            var node = cluster().node(name);
+            nodes.put(node.name(), node);
+        }
+        return List.copyOf(nodes.values());
+    }
+
     private LocalCluster cluster() throws CommandFailure {
+        return new LocalCluster(folder(), starter, LaunchCommand.ofThisProcess());
+    }
+
+    private ClusterFolder folder() {
         var home = Path.of(System.getProperty("mainstay.home", "."));
         var path = directory == null ? home.resolve(".cluster") : directory;
-        return new LocalCluster(
-                new ClusterFolder(path.toAbsolutePath().normalize()),
-                starter,
-                LaunchCommand.ofThisProcess());
+        return new ClusterFolder(path.toAbsolutePath().normalize());
     }
 }

@@ -124,6 +124,10 @@ public record ClusterFolder(Path path) {
         return ConfigFactory.parseMap(values, "cluster start");
     }
 
+    PartitionFile partition() {
+        return new PartitionFile(path.resolve(PartitionFile.NAME));
+    }
+
     private Path node(int k) {
         return path.resolve("n" + k);
     }

@@ -10,6 +10,7 @@ import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.ConfigLoader;
 import dev.mainstay.server.config.MemoryPlan;
 import dev.mainstay.server.config.NodeConfig;
+import dev.mainstay.support.NetworkPartition;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -98,12 +99,17 @@ public final class ClusterNode {
         return state() != OsProcess.State.GONE;
     }
 
-    void start() throws CommandFailure, IOException {
-        var journal = folder.resolve("journal.log");
+    Path journal() {
+        return folder.resolve("journal.log");
+    }
 
+    void start() throws CommandFailure, IOException {
         var process =
                 Objects.requireNonNull(launch)
-                        .run(memory, journal, "server", "--config", folder + "/node.conf");
+                        .withProperty(
+                                NetworkPartition.FILE, folder.resolveSibling(PartitionFile.NAME))
+                        .withProperty(NetworkPartition.OWN_PORT, config.advertise().sqlPort())
+                        .run(memory, journal(), "server", "--config", folder + "/node.conf");
         var found = OsProcess.find(process.pid());
         if (found.isEmpty()) {
             throw new CommandFailure(name() + " ended at once: " + lastLine());
@@ -135,7 +141,7 @@ public final class ClusterNode {
 
     /// Returns the last line of the journal, which for a halted node is the reason.
     String lastLine() throws IOException {
-        var journal = folder.resolve("journal.log");
+        var journal = journal();
         if (!Files.exists(journal)) {
             return "(it wrote nothing)";
         }

@@ -56,6 +56,12 @@ public record LaunchCommand(List<String> java, List<String> words) {
                 : List.of(options.strip().split("\\s+", -1));
     }
 
+    LaunchCommand withProperty(String name, Object value) {
+        var extended = new ArrayList<>(java);
+        extended.add("-D" + name + "=" + value);
+        return new LaunchCommand(extended, words);
+    }
+
     /// Starts the process, which outlives this one. Its output is appended to the journal.
     Process run(MemoryPlan memory, Path journal, String... arguments) throws IOException {
         var command = new ArrayList<>(java);

@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 /// Starts, stops and repairs a cluster of processes on this machine.
 public final class LocalCluster {
 
+    /// The name that stands for the node that leads at the moment.
+    static final String LEADER = "leader";
+
     static final Duration READY = Duration.ofSeconds(60);
     private static final Duration STOP = Duration.ofSeconds(20);
     private static final Duration POLL = Duration.ofMillis(25);
@@ -60,6 +63,9 @@ public final class LocalCluster {
                                 + " holds a cluster: mainstay site follow makes it a standby");
             } else {
                 change(options);
+            }
+            if (folder.partition().heal()) {
+                say("the partition is healed");
             }
             var started = nodesToStart();
             // The timeout starts only now, because restoring a large backup takes longer.
@@ -211,14 +217,16 @@ public final class LocalCluster {
         }
     }
 
-    /// Returns the name of the node that leads and serves, or "".
+    /// Returns the name of the node that leads and serves, or "". A leader that was just cut off
+    /// does not count, although it has not noticed yet.
     private String leader() throws CommandFailure, BadConfig, IOException {
         for (var node : nodes()) {
             if (node.state() == OsProcess.State.RUNNING) {
                 var report = node.report();
                 if (report.isPresent()
                         && report.get().role().endsWith("leader")
-                        && report.get().isReady()) {
+                        && report.get().isReady()
+                        && !folder.partition().isInMinority(node, participants())) {
                     return node.name();
                 }
             }
@@ -280,7 +288,23 @@ public final class LocalCluster {
                 say(node.name() + " was removed from the cluster");
             }
         }
-        return exitCode;
+        return printPartition() && exitCode == 0 ? NodeReport.DEGRADED : exitCode;
+    }
+
+    int partition(List<ClusterNode> side)
+            throws CommandFailure, BadConfig, IOException, InterruptedException {
+        folder.partition().cutOff(side, nodes());
+        printPartition();
+        return 0;
+    }
+
+    /// Prints the sides of the partition, and returns whether there is one.
+    private boolean printPartition() throws CommandFailure, BadConfig {
+        var sides = folder.partition().describe(participants());
+        if (!sides.isEmpty()) {
+            say("partitioned until cluster heal: " + sides);
+        }
+        return !sides.isEmpty();
     }
 
     int stop() throws CommandFailure, BadConfig, IOException, InterruptedException {
@@ -462,7 +486,10 @@ public final class LocalCluster {
             }
             Thread.sleep(POLL);
         }
-        throw new CommandFailure("the other nodes have no leader: start them first");
+        throw new CommandFailure(
+                except.isEmpty()
+                        ? "the cluster has no leader: see cluster status"
+                        : "the other nodes have no leader: start them first");
     }
 
     int destroy() throws CommandFailure, BadConfig, IOException, InterruptedException {
@@ -474,15 +501,33 @@ public final class LocalCluster {
         return 0;
     }
 
+    /// Returns the node that a user calls `n2`, `2` or `leader`. Waits for an election to end.
+    ClusterNode node(String name)
+            throws CommandFailure, BadConfig, IOException, InterruptedException {
+        if (name.equals(LEADER)) {
+            return awaitLeader("");
+        }
+        if (!name.matches("n?\\d{1,9}")) {
+            throw noSuchNode(name);
+        }
+        return node(Integer.parseInt(name.replace("n", "")));
+    }
+
+    private CommandFailure noSuchNode(String name) throws CommandFailure, BadConfig {
+        return new CommandFailure(
+                "there is no node %s: say n0 to n%d, or leader"
+                        .formatted(name, nodes().size() - 1));
+    }
+
     ClusterNode node(int number) throws CommandFailure, BadConfig {
         var nodes = nodes();
         if (number < 0 || number >= nodes.size()) {
-            throw new CommandFailure("there is no node " + number + ": 0 to " + (nodes.size() - 1));
+            throw noSuchNode("n" + number);
         }
         return nodes.get(number);
     }
 
-    private List<ClusterNode> nodes() throws CommandFailure, BadConfig {
+    List<ClusterNode> nodes() throws CommandFailure, BadConfig {
         return folder.nodes(launch);
     }
 

@@ -15,6 +15,11 @@ public final class Terminal {
         return console != null && console.isTerminal() ? console : null;
     }
 
+    /// Returns whether output has failed, as it does when the reader of a pipe has ended.
+    public static boolean isClosed() {
+        return System.out.checkError();
+    }
+
     public static void print(String line) {
         System.out.println(line);
     }

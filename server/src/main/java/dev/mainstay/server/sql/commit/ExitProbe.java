@@ -1,9 +1,9 @@
 package dev.mainstay.server.sql.commit;
 
 import dev.mainstay.consensus.Member;
+import dev.mainstay.support.NetworkPartition;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.Socket;
 import java.util.stream.Stream;
 
 /// Finds out whether a member's ports all refuse connections, as when its process has exited. A
@@ -19,7 +19,7 @@ final class ExitProbe {
     }
 
     private static boolean isRefused(String address) {
-        try (var socket = new Socket()) {
+        try (var socket = NetworkPartition.newSocket()) {
             socket.connect(Member.socketAddress(address), CONNECT_MILLIS);
             return false;
         } catch (ConnectException _) {

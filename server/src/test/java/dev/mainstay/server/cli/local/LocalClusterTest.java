@@ -71,12 +71,27 @@ class LocalClusterTest {
         // A busy node may answer late.
         Await.until(() -> cluster.status() == 0);
         var members = members(3);
+        assertThat(cluster.node("n2").name()).isEqualTo(cluster.node("2").name()).isEqualTo("n2");
+        assertThat(cluster.node("leader").name()).isEqualTo("n0");
+        assertThatThrownBy(() -> cluster.node("n3"))
+                .hasMessage("there is no node n3: say n0 to n2, or leader");
+        assertThatThrownBy(() -> cluster.node("boss")).hasMessageContaining("no node boss");
+
+        var partition = new ClusterFolder(path).partition();
+        assertThatThrownBy(() -> cluster.partition(cluster.nodes()))
+                .hasMessageContaining("other side");
+        cluster.partition(List.of(cluster.node(1), cluster.node(2)));
+        assertThat(partition.describe(cluster.nodes())).isEqualTo("n0 | n1 n2");
+        assertThat(cluster.status()).isNotZero();
+        cluster.partition(List.of(cluster.node(2)));
+        assertThat(partition.describe(cluster.nodes())).isEqualTo("n0 | n1 | n2");
 
         cluster.stop();
         assertThat(states()).containsOnly(OsProcess.State.GONE);
 
         assertThat(cluster.start(new StartOptions(null, null, Map.of(), null, null))).isZero();
         assertThat(members(3)).isEqualTo(members);
+        assertThat(partition.describe(cluster.nodes())).isEmpty();
     }
 
     @Test
