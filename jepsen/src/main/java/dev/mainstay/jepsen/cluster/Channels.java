@@ -1,5 +1,6 @@
 package dev.mainstay.jepsen.cluster;
 
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.util.concurrent.TimeUnit;
@@ -16,6 +17,15 @@ public final class Channels {
                 .usePlaintext()
                 .maxInboundMessageSize(ANSWER_BYTES_MAX)
                 .build();
+    }
+
+    /// Returns the channel with its backoff reset. gRPC would wait up to two minutes before
+    /// reconnecting to a restarted node, and fail every call meanwhile.
+    public static ManagedChannel withoutBackoff(ManagedChannel channel) {
+        if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+            channel.resetConnectBackoff();
+        }
+        return channel;
     }
 
     public static void close(ManagedChannel channel) {

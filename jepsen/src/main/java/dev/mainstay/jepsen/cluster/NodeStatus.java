@@ -29,7 +29,7 @@ public record NodeStatus(long member, long leader, long term, long appliedIndex,
     public static Optional<NodeStatus> of(ManagedChannel channel) {
         try {
             var status =
-                    MaintenanceGrpc.newBlockingStub(channel)
+                    MaintenanceGrpc.newBlockingStub(Channels.withoutBackoff(channel))
                             .withDeadlineAfter(DEADLINE_MILLIS, TimeUnit.MILLISECONDS)
                             .status(StatusRequest.getDefaultInstance());
             var header = status.getHeader();

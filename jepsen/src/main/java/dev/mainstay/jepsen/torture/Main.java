@@ -24,7 +24,7 @@ public final class Main {
     static int run(String[] args, PrintStream out, PrintStream err) {
         var command = new CommandLine(new TortureCommand(out));
         command.setOut(new PrintWriter(out, true, StandardCharsets.UTF_8));
-        command.setExecutionExceptionHandler((e, _, _) -> explain(e, err));
+        command.setExecutionExceptionHandler((e, _, _) -> explain(e, out, err));
         command.setParameterExceptionHandler((e, _) -> {
             say(err, String.valueOf(e.getMessage()));
             return CommandLine.ExitCode.USAGE;
@@ -32,17 +32,18 @@ public final class Main {
         return command.execute(args);
     }
 
-    private static int explain(Exception e, PrintStream err) throws Exception {
+    private static int explain(Exception e, PrintStream out, PrintStream err) {
         switch (e) {
-            case Refused refused -> {
-                say(err, String.valueOf(refused.getMessage()));
-                return refused.isUsage() ? CommandLine.ExitCode.USAGE : TortureCommand.INVALID;
-            }
-            case IOException io ->
-                    say(err, io.getMessage() == null ? io.toString() : io.getMessage());
-            case Await.Overdue overdue -> say(err, String.valueOf(overdue.getMessage()));
-            default -> throw e;
+            case Refused _, IOException _, Await.Overdue _ ->
+                    say(err, e.getMessage() == null ? e.toString() : e.getMessage());
+            default -> e.printStackTrace(err);
         }
+        if (e instanceof Refused refused && refused.isUsage()) {
+            return CommandLine.ExitCode.USAGE;
+        }
+        out.printf(
+                "UNKNOWN: 0 operations, 0 faults, seed unknown (%s: the suite failed)%n",
+                FailureKind.NOT_JUDGED.words());
         return TortureCommand.INVALID;
     }
 

@@ -55,6 +55,7 @@ final class NodeMonitor implements AutoCloseable {
     private final List<Thread> threads = new ArrayList<>();
     private final Queue<String> exits = new ConcurrentLinkedQueue<>();
     private final Map<Integer, NodeSample> newest = new ConcurrentSkipListMap<>();
+    private final LeaderReports leaders = new LeaderReports();
 
     /// @param file receives the samples
     NodeMonitor(Arena arena, Recorder recorder, Tally tally, Path file) throws IOException {
@@ -104,6 +105,7 @@ final class NodeMonitor implements AutoCloseable {
 
     private NodeSample sample(int node, boolean isRunning, ManagedChannel channel) {
         var standing = isRunning ? NodeStatus.of(channel) : java.util.Optional.<NodeStatus>empty();
+        leaders.add(node, standing);
         if (standing.isEmpty()) {
             return new NodeSample(recorder.nanos(), node, State.SILENT, 0, 0);
         }
@@ -140,16 +142,9 @@ final class NodeMonitor implements AutoCloseable {
         return List.copyOf(exits);
     }
 
-    /// Returns the last observed leader, such as `n1 (term 4)`, or the empty string if there is
-    /// none.
+    /// Describes the leader as [LeaderReports#leader] does.
     String leader() {
-        NodeSample best = null;
-        for (var seen : newest.values()) {
-            if (seen.state() == State.LEADS && (best == null || seen.term() > best.term())) {
-                best = seen;
-            }
-        }
-        return best == null ? "" : "n%d (term %d)".formatted(best.node(), best.term());
+        return leaders.leader(arena.size());
     }
 
     /// Stops the threads, then closes the file.

@@ -55,7 +55,6 @@ final class Progress implements AutoCloseable {
 
     String line() {
         var counts = runner.tally().counts();
-        var leader = runner.leader();
         var faults = runner.tally().openFaults();
         return String.format(
                 Locale.ROOT,
@@ -66,7 +65,7 @@ final class Progress implements AutoCloseable {
                 counts.fail(),
                 counts.info(),
                 counts.faults(),
-                leader.isEmpty() ? "none" : leader,
+                runner.leader(),
                 faults.isEmpty() ? runner.phase().text() : "now " + String.join(" + ", faults));
     }
 

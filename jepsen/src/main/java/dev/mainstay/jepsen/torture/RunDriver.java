@@ -90,7 +90,7 @@ final class RunDriver {
 
     String leader() {
         var looking = monitor;
-        return looking == null ? "" : looking.leader();
+        return looking == null ? LeaderReports.UNKNOWN : looking.leader();
     }
 
     Ran run() throws IOException, InterruptedException {

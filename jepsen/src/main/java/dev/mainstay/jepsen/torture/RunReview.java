@@ -51,15 +51,16 @@ final class RunReview {
             return isValid() ? "VALID" : isInvalid ? "INVALID" : "UNKNOWN";
         }
 
-        /// Returns the last line that the command prints.
+        /// Returns the last line that the command prints. Programs read its first seven words.
         String summary(String seed) {
             return String.format(
                     Locale.ROOT,
-                    "%s: %,d operations, %,d faults, seed %s",
+                    "%s: %,d operations, %,d faults, seed %s%s",
                     word(),
                     operations,
                     faults,
-                    seed.isEmpty() ? "unknown" : seed);
+                    seed.isEmpty() ? "unknown" : seed,
+                    isValid() ? "" : " (" + FailureKind.describe(judgements) + ")");
         }
     }
 

@@ -5,7 +5,6 @@ import dev.mainstay.client.proto.LeaseGrpc;
 import dev.mainstay.client.proto.StoreGrpc;
 import dev.mainstay.client.proto.WatchGrpc;
 import dev.mainstay.jepsen.cluster.Channels;
-import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -43,13 +42,8 @@ final class RawNode implements AutoCloseable {
         return WatchGrpc.newStub(channel());
     }
 
-    /// Returns the channel with its backoff reset. gRPC would wait up to two minutes before
-    /// reconnecting to a restarted node.
     private ManagedChannel channel() {
-        if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
-            channel.resetConnectBackoff();
-        }
-        return channel;
+        return Channels.withoutBackoff(channel);
     }
 
     @Override

@@ -113,11 +113,57 @@ class TortureCommandTest {
 
         var ran = run("--check", home.toString(), "--out", shown.toString());
 
-        assertThat(ran.lastLine()).isEqualTo("INVALID: 2 operations, 1 faults, seed unknown");
+        assertThat(ran.lastLine())
+                .isEqualTo(
+                        "INVALID: 2 operations, 1 faults, seed unknown (wrong answer:"
+                                + " not-linearizable)");
         assertThat(ran.code()).isEqualTo(1);
         assertThat(Files.readString(shown.resolve("report.html"))).contains("read [5 40]");
         assertThat(Files.readString(shown.resolve("results.json"))).contains("\"valid\": false");
         assertThat(shown.resolve("faults.jsonl")).content().contains("kill/leader");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    long-wait     | a client waited 9 s                    | missing progress: long-wait
+                    journal-error | n1: ERROR                              | node failure: journal-error
+                    fault-failed  | kill/leader left no trace              | not judged: fault-failed
+                    fault-failed  | after kill: n1 did not serve within 9  | missing progress: fault-failed
+                    fault-failed  | under crash, n1 went back in time      | wrong answer: fault-failed
+                    worker-failed | a call never ended: set-1              | missing progress: worker-failed
+                    unknown       | the checker failed                     | not judged: run/some
+                    """)
+    void theLastLine_namesTheKindOfFailure(String anomaly, String explanation, String kind)
+            throws Exception {
+        write(41, 41);
+        Files.writeString(
+                home.resolve("results.json"),
+                """
+                {"valid": false, "checkers": {"run/some": {"valid": false, "outcome": "%s",
+                  "anomalies": [{"type": "%s", "ops": [], "explanation": "%s"}]}}}
+                """
+                        .formatted(
+                                anomaly.equals("unknown") ? "unknown" : "invalid",
+                                anomaly,
+                                explanation));
+
+        var ran = run("--check", home.toString());
+
+        assertThat(ran.lastLine()).endsWith("seed unknown (" + kind + ")");
+        assertThat(ran.code()).isEqualTo(1);
+    }
+
+    @Test
+    void aHistoryThatCannotBeRead_isNotJudged() throws Exception {
+        Files.writeString(home.resolve("history.jsonl"), "no event\nnor this\n");
+
+        var ran = run("--check", home.toString());
+
+        assertThat(ran.lastLine()).startsWith("UNKNOWN: ").contains("(not judged: ");
+        assertThat(ran.code()).isEqualTo(1);
     }
 
     @Test
@@ -134,7 +180,8 @@ class TortureCommandTest {
         var ran = run("--check", home.toString());
 
         assertThat(ran.out()).contains("diverged", "n1 differs");
-        assertThat(ran.lastLine()).isEqualTo("INVALID: 2 operations, 1 faults, seed 17");
+        assertThat(ran.lastLine())
+                .isEqualTo("INVALID: 2 operations, 1 faults, seed 17 (wrong answer: diverged)");
         assertThat(ran.code()).isEqualTo(1);
     }
 
@@ -146,7 +193,8 @@ class TortureCommandTest {
         var ran = run("--check", home.toString());
 
         assertThat(ran.out()).contains("valid    register/", "did not come to its end");
-        assertThat(ran.lastLine()).isEqualTo("UNKNOWN: 2 operations, 1 faults, seed 17");
+        assertThat(ran.lastLine())
+                .isEqualTo("UNKNOWN: 2 operations, 1 faults, seed 17 (not judged: run/whole)");
         assertThat(ran.code()).isEqualTo(1);
     }
 
