@@ -92,7 +92,29 @@ async function signsOnWithASqlRole() {
   await see(`${leader.name} leader`, region('Topology'));
   await see('warehouse subscriber', region('Topology'));
   await see(/\d [MGT]B/, page.locator('figure').last());
+  await seesKeysLeasesAndWatches();
   await photograph('overview');
+}
+
+async function seesKeysLeasesAndWatches() {
+  const stop = new AbortController();
+  const post = (path, body, signal) =>
+    fetch(`http://127.0.0.1:${leader.port + 1}/v3/${path}`, { method: 'POST', body: JSON.stringify(body), signal });
+  const key = btoa('watched');
+  const events = (await post('watch', { create_request: { key } }, stop.signal)).text().catch(() => {});
+  const { ID } = await (await post('lease/grant', { TTL: 600 })).json();
+  const load = (async () => {
+    while (!stop.signal.aborted) {
+      await (await post('kv/put', { key })).text();
+      await (await post('lease/keepalive', { ID })).text();
+      await sleep(100);
+    }
+  })();
+  for (const hasText of ['Key requests', 'Lease requests', 'Watch events']) {
+    await see(/^[\d.]*[1-9][\d.]*$/, page.locator('figure', { hasText }));
+  }
+  stop.abort();
+  await Promise.all([load, events]);
 }
 
 async function refusesOtherSites() {

@@ -33,6 +33,7 @@ import dev.mainstay.server.sql.SqlServer;
 import dev.mainstay.server.sql.remote.LeaderLink;
 import dev.mainstay.server.sql.remote.RemoteSessionService;
 import dev.mainstay.server.telemetry.FileHandles;
+import dev.mainstay.server.telemetry.KeyValueLoad;
 import dev.mainstay.server.telemetry.Metrics;
 import dev.mainstay.server.transport.GrpcPort;
 import dev.mainstay.server.transport.GrpcTls;
@@ -46,6 +47,7 @@ import dev.mainstay.sql.memory.SqlThreads;
 import dev.mainstay.statemachine.tuning.Thresholds;
 import dev.mainstay.support.Deadline;
 import io.grpc.MethodDescriptor;
+import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.protobuf.services.HealthStatusManager;
 import java.io.IOException;
@@ -79,6 +81,7 @@ public final class Node implements AutoCloseable {
                     failure ->
                             Halt.now("a background job met a failing disk: " + failure, failure));
     private final Metrics metrics = new Metrics();
+    private final KeyValueLoad keyValueLoad = new KeyValueLoad();
     private final NodeReplication core;
     private final GroupGateway gateway;
     private final WatchService watches;
@@ -208,6 +211,7 @@ public final class Node implements AutoCloseable {
                 core.links::isFetching,
                 core.log::gauges,
                 core.clocks,
+                keyValueLoad,
                 archiver,
                 jobs);
     }
@@ -233,6 +237,7 @@ public final class Node implements AutoCloseable {
         jobs.everywhere("sync etcd users", etcd::syncUsers);
         var json = new ArrayList<ServerServiceDefinition>(etcd.definitions());
         json.add(etcd.guarded(watches));
+        json.replaceAll(service -> ServerInterceptors.intercept(service, keyValueLoad));
         var services = new ArrayList<ServerServiceDefinition>(json);
         ownServices(etcd, scratch).forEach(service -> services.add(etcd.authorized(service)));
         grpc.holdConnectionsWhile(gateway::hasBacklog);

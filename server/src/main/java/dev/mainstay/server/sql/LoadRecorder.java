@@ -2,6 +2,7 @@ package dev.mainstay.server.sql;
 
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.job.Jobs;
+import dev.mainstay.server.telemetry.KeyValueLoad;
 import dev.mainstay.server.telemetry.Metrics;
 import dev.mainstay.sql.service.Cluster;
 import dev.mainstay.sql.session.load.LoadHistory;
@@ -13,7 +14,8 @@ import java.time.Duration;
 /// The jobs that fill this node's [LoadHistory].
 ///
 /// @param directory the data directory
-record LoadRecorder(LoadHistory history, Gateway gateway, Cluster cluster, Path directory) {
+record LoadRecorder(
+        LoadHistory history, Gateway gateway, Cluster cluster, KeyValueLoad keys, Path directory) {
 
     void addJobs(Jobs jobs, String self) {
         history.open(self, directory.resolve("load"));
@@ -27,7 +29,9 @@ record LoadRecorder(LoadHistory history, Gateway gateway, Cluster cluster, Path 
                 new LoadMeter.Resources(
                         processor.toNanos(),
                         Metrics.residentBytes(),
-                        directory.toFile().getUsableSpace()));
+                        directory.toFile().getUsableSpace()),
+                new LoadMeter.KeyValueTotals(
+                        keys.keyRequests(), keys.leaseRequests(), keys.watchEvents()));
     }
 
     private void copy(String self) {

@@ -28,6 +28,7 @@ import dev.mainstay.server.sql.remote.LeaderLink;
 import dev.mainstay.server.sql.remote.RemoteSessionService;
 import dev.mainstay.server.subscription.JdbcPublishers;
 import dev.mainstay.server.telemetry.FileHandles;
+import dev.mainstay.server.telemetry.KeyValueLoad;
 import dev.mainstay.server.telemetry.Metrics;
 import dev.mainstay.server.trust.ConfiguredTls;
 import dev.mainstay.sql.catalog.CatalogStore;
@@ -107,6 +108,7 @@ public final class SqlServer implements AutoCloseable {
             BooleanSupplier isCopying,
             Supplier<Map<String, Double>> gauges,
             ClockComparison clocks,
+            KeyValueLoad keyValueLoad,
             Archiver archiver,
             Jobs jobs) {}
 

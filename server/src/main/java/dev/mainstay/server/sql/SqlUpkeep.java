@@ -96,7 +96,12 @@ final class SqlUpkeep implements AutoCloseable {
         boolean isFounder = identity.isNew() && !identity.founders().isEmpty();
         jobs.everywhere("raise format", () -> raiseFormat(isFounder)).every(formats::pause);
         jobs.everywhere("sample position", cluster::samplePosition);
-        new LoadRecorder(sessions.load(), gateway, cluster, identity.directory())
+        new LoadRecorder(
+                        sessions.load(),
+                        gateway,
+                        cluster,
+                        node.keyValueLoad(),
+                        identity.directory())
                 .addJobs(jobs, identity.member().name());
         new WaitSampler(sessions).addJob(jobs);
         jobs.everywhere("discard intents", transactions.store()::runUpkeep);

@@ -114,6 +114,8 @@ final class ClusterRelations {
         add(specs, Oids.FLOAT8, "statement_p50_ms statement_p99_ms commit_p50_ms commit_p99_ms");
         add(specs, Oids.FLOAT8, "cpu_cores");
         add(specs, Oids.INT8, "memory_bytes heap_bytes");
+        add(specs, Oids.FLOAT8, "key_requests_per_second lease_requests_per_second");
+        add(specs, Oids.FLOAT8, "watch_events_per_second");
         return relation(number, name, specs.toArray(ColumnSpec[]::new));
     }
 

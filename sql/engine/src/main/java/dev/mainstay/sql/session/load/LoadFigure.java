@@ -2,7 +2,8 @@ package dev.mainstay.sql.session.load;
 
 import java.util.Locale;
 
-/// What a sample of load holds. The files store the figures in this order, so a new one goes last.
+/// What a sample of load holds. The files store the figures in this order. These fill a slot of
+/// [SampleRing], so a further figure needs files with new names.
 enum LoadFigure {
     TRANSACTIONS_PER_SECOND,
     ERRORS_PER_SECOND,
@@ -14,7 +15,10 @@ enum LoadFigure {
     COMMIT_P99_MS,
     CPU_CORES,
     MEMORY_BYTES,
-    HEAP_BYTES;
+    HEAP_BYTES,
+    KEY_REQUESTS_PER_SECOND,
+    LEASE_REQUESTS_PER_SECOND,
+    WATCH_EVENTS_PER_SECOND;
 
     /// The name in the views, and in the messages between members.
     final String column = name().toLowerCase(Locale.ROOT);

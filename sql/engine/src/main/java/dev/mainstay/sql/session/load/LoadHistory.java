@@ -109,12 +109,12 @@ public final class LoadHistory {
 
     /// Adds a sample of this node if one is due. The times are multiples of the step, so that the
     /// samples of different members line up.
-    public synchronized void sample(LoadMeter.Resources resources) {
+    public synchronized void sample(LoadMeter.Resources resources, LoadMeter.KeyValueTotals keys) {
         long step = Resolution.SECONDS.stepOf(clock.getAsLong());
         if (step == lastStep || isClosed) {
             return;
         }
-        var now = meter.read(resources);
+        var now = meter.read(resources, keys);
         long minute = Resolution.MINUTES.stepOf(lastStep);
         if (stepStart != null && minuteStart != null) {
             ring(self, Resolution.SECONDS).put(step, now.since(stepStart));

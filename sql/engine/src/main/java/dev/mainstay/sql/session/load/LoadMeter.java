@@ -21,6 +21,9 @@ public record LoadMeter(
     /// @param residentBytes NaN if it is unknown
     public record Resources(long processorNanos, double residentBytes, long diskFreeBytes) {}
 
+    /// What the clients of etcd's API and of the SDK have sent and received so far.
+    public record KeyValueTotals(long keyRequests, long leaseRequests, long watchEvents) {}
+
     record Reading(
             long nanos,
             long transactions,
@@ -28,6 +31,7 @@ public record LoadMeter(
             DurationHistogram.Counts statements,
             DurationHistogram.Counts commits,
             Resources resources,
+            KeyValueTotals keys,
             long heapBytes) {
 
         /// Returns the figures by their columns. The sizes are those of this reading.
@@ -53,6 +57,14 @@ public record LoadMeter(
                             case CPU_CORES -> processor / elapsed;
                             case MEMORY_BYTES -> resources.residentBytes;
                             case HEAP_BYTES -> heapBytes;
+                            case KEY_REQUESTS_PER_SECOND ->
+                                    (keys.keyRequests - before.keys.keyRequests) * 1e9 / elapsed;
+                            case LEASE_REQUESTS_PER_SECOND ->
+                                    (keys.leaseRequests - before.keys.leaseRequests)
+                                            * 1e9
+                                            / elapsed;
+                            case WATCH_EVENTS_PER_SECOND ->
+                                    (keys.watchEvents - before.keys.watchEvents) * 1e9 / elapsed;
                         };
                 row.put(figure.column, value);
             }
@@ -60,7 +72,7 @@ public record LoadMeter(
         }
     }
 
-    Reading read(Resources resources) {
+    Reading read(Resources resources, KeyValueTotals keys) {
         var runtime = Runtime.getRuntime();
         return new Reading(
                 System.nanoTime(),
@@ -69,6 +81,7 @@ public record LoadMeter(
                 statements.counts(),
                 commits.counts(),
                 resources,
+                keys,
                 runtime.totalMemory() - runtime.freeMemory());
     }
 }

@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +23,7 @@ class LoadHistoryTest {
     @TempDir private Path folder;
 
     private final DurationHistogram statements = new DurationHistogram();
+    private LoadMeter.KeyValueTotals keys = new LoadMeter.KeyValueTotals(5, 5, 5);
     private long now = Duration.ofDays(9_000).toNanos() / 1_000;
 
     private LoadHistory start(String member) {
@@ -33,7 +37,7 @@ class LoadHistoryTest {
     private void sample(LoadHistory history, Duration pause, int times) {
         for (int i = 0; i < times; i++) {
             now += pause.toNanos() / 1_000;
-            history.sample(new LoadMeter.Resources(0, Double.NaN, 123_456_789_012L));
+            history.sample(new LoadMeter.Resources(0, Double.NaN, 123_456_789_012L), keys);
         }
     }
 
@@ -52,6 +56,39 @@ class LoadHistoryTest {
         assertThat(history.rows(SECONDS).getLast()).doesNotContainKey("statement_p50_ms");
         assertThat(history.rows(MINUTES).getFirst())
                 .containsEntry("statement_p99_ms", busy.get("statement_p99_ms"));
+    }
+
+    @Test
+    void keysLeasesAndWatches_haveTheRatesOfTheirStep_afterARestartToo() {
+        var history = start("a");
+        keys = new LoadMeter.KeyValueTotals(45, 15, 25);
+        sample(history, Duration.ofSeconds(2), 2);
+
+        var rows = start("a").rows(SECONDS);
+        double leases =
+                (Double) Objects.requireNonNull(rows.getFirst().get("lease_requests_per_second"));
+        assertThat(leases).isPositive();
+        assertThat(rows.getFirst())
+                .containsEntry("key_requests_per_second", 4 * leases)
+                .containsEntry("watch_events_per_second", 2 * leases);
+        assertThat(rows.getLast()).containsEntry("key_requests_per_second", 0.0);
+    }
+
+    @Test
+    void aSlotOfRelease04_opensWithItsElevenFigures() throws IOException {
+        var slot = ByteBuffer.allocate(128).putLong(now);
+        for (int figure = 1; figure <= 14; figure++) {
+            slot.putDouble(figure <= 11 ? figure : Double.NaN);
+        }
+        var checksum = new CRC32C();
+        checksum.update(slot.array(), 0, 120);
+        Files.createDirectory(folder.resolve("a"));
+        Files.write(folder.resolve("a/61.seconds"), slot.putLong(checksum.getValue()).array());
+
+        assertThat(start("a").rows(SECONDS).getFirst())
+                .containsEntry("transactions_per_second", 1.0)
+                .containsEntry("heap_bytes", 11L)
+                .doesNotContainKey("key_requests_per_second");
     }
 
     @Test
