@@ -28,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -230,6 +231,15 @@ public final class NodeCluster implements Cluster {
     @Override
     public int format() {
         return new FormatGate(gateway).inUse();
+    }
+
+    @Override
+    public SortedMap<String, String> sqlAddresses() {
+        var addresses = new TreeMap<String, String>();
+        gateway.membership()
+                .members()
+                .forEach(one -> addresses.put(one.id().name(), one.sqlAddress()));
+        return addresses;
     }
 
     @Override

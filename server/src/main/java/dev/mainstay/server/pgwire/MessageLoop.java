@@ -5,6 +5,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.session.Session;
+import dev.mainstay.statemachine.mvcc.MalformedBytesException;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,6 +14,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,6 +65,9 @@ final class MessageLoop {
 
     private boolean isResumed;
 
+    /// Null unless the client is our JDBC driver.
+    private @Nullable FailoverMessages failover;
+
     /// @param writing the lock of the output, which the caller of [#run] holds
     MessageLoop(
             Session session,
@@ -86,6 +91,17 @@ final class MessageLoop {
 
     /// Handles messages. Returns true if the client is silent, and false if it has left.
     boolean run() throws IOException {
+        try {
+            return handleInput();
+        } catch (SqlException e) {
+            if (failover != null) {
+failover.announceEnd(e, port.isDraining(), isReady);
+            }
+            throw e;
+        }
+    }
+
+    private boolean handleInput() throws IOException {
         try {
             return handleMessages();
         } catch (EOFException e) {
@@ -209,11 +225,18 @@ final class MessageLoop {
         if (isSkipping && type != 'S') {
             return;
         }
+        if (type == FailoverMessages.TYPE) {
+            handleFailover();
+            return;
+        }
         // CopyData, CopyDone and CopyFail are left over from a failed COPY here, and are ignored.
         isReady &= type == 'd' || type == 'c' || type == 'f';
         try {
             if (messages.handle(type)) {
                 ready();
+            } else if (type == 'P' && failover != null) {
+                // The client relies on the statement even if the rest of the answer is lost.
+                failover.report();
             }
         } catch (SqlException e) {
             fail(type, e);
@@ -229,7 +252,24 @@ final class MessageLoop {
         }
     }
 
+    /// An error ends the session, because the messages behind this one rely on it.
+    private void handleFailover() throws IOException {
+        try {
+            if (failover == null) {
+                failover = new FailoverMessages(session, in, out);
+                ready();
+            } else if (failover.handle(in)) {
+                ready();
+            }
+        } catch (IllegalArgumentException | MalformedBytesException e) {
+            throw SqlErrors.protocolViolation("invalid failover message: " + e.getMessage());
+        }
+    }
+
     private void ready() throws IOException {
+        if (failover != null) {
+            failover.beforeReady();
+        }
         isSkipping = false;
         isReady = true;
         client.ready(session);
@@ -246,7 +286,11 @@ final class MessageLoop {
         }
         // The rollback may restore another encoding, of which the client learns only afterwards.
         var encoding = client.encoding();
-        ErrorMessage.error(out, session.fail(error), encoding);
+        var explained = session.fail(error);
+        if (failover != null) {
+            failover.announce(explained);
+        }
+        ErrorMessage.error(out, explained, encoding);
         if (client.isOutOfSync()) {
             throw SqlErrors.protocolViolation(
                     "terminating connection because protocol synchronization was lost");

@@ -198,6 +198,14 @@ final class MessageWriter {
         return position;
     }
 
+    /// Returns the messages before [#position] that have not been sent.
+    byte[] unsent() {
+        delayed.cancel();
+        var bytes = Arrays.copyOf(buffer, end);
+        scheduleNotices();
+        return bytes;
+    }
+
     /// Discards everything after a position; returns false if part of it was already sent.
     boolean rewind(long position) {
         delayed.cancel();

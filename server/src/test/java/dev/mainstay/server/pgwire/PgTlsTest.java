@@ -1,5 +1,7 @@
 package dev.mainstay.server.pgwire;
 
+import dev.mainstay.client.jdbc.MainstayDataSource;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -80,6 +82,18 @@ class PgTlsTest {
                 assertThat(row.getString(1)).hasSize(100_000);
             }
         }
+    }
+
+    @Test
+    void ourDriver_logsInAsPostgreSqlsDoes() throws SQLException {
+        var url = "jdbc:mainstay://127.0.0.1:%d/postgres?discoverMembers=false&channelBinding=require&sslmode=verify-full&sslrootcert=%s"
+                .formatted(far.port(), folder.resolve("tls/ca.crt"));
+        var source = new MainstayDataSource(url);
+        try (var connection = source.getConnection("postgres", "open")) {
+            assertThat(Clients.answer(connection, "select repeat('x', 100000)")).hasSize(100_000);
+        }
+        assertThatThrownBy(() -> source.getConnection("postgres", "shut"))
+                .hasMessageContaining("password authentication failed");
     }
 
     @Test

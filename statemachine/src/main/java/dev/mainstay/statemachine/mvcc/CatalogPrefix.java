@@ -62,6 +62,10 @@ public final class CatalogPrefix {
     /// The number of the current attempt under an idempotency key.
     public static final byte ATTEMPT_COUNTER = 'I';
 
+    /// What a session of the JDBC driver has committed last, or that it may commit no more.
+    /// Releases that do not know these keys store them and never read them.
+    public static final byte RECEIPT = 'J';
+
     /// A replication slot.
     public static final byte SLOT = 'L';
 

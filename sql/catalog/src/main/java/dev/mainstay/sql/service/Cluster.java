@@ -35,6 +35,9 @@ public interface Cluster {
     /// request.
     @Nullable String leaderAddress();
 
+    /// Returns the members' SQL addresses by their names. Sends no request.
+    SortedMap<String, String> sqlAddresses();
+
     /// Returns the newest format that the log may use, which all members can read.
     int format();
 

@@ -15,4 +15,8 @@ public interface RetryLog {
 
     /// Keeps the running statement from being retried.
     void forbid();
+
+    /// Like [#forbid], before an effect that outlasts even the session. Throws 40003 if the client
+    /// repeats the statement after a failover.
+    void beforeLastingEffect();
 }

@@ -37,6 +37,11 @@ public interface Sequences {
     /// Forgets the values of `currval` and `lastval`, for DISCARD.
     void discard();
 
+    /// Returns what `currval` and `lastval` would return, for a session that continues this one.
+    byte[] currentValues();
+
+    void restoreCurrentValues(byte[] values);
+
     /// Returns the sequence's state, whichever session advanced it.
     State state(int sequence);
 

@@ -313,6 +313,18 @@ public final class SessionSettings {
         }
     }
 
+    /// Returns the values that SET without LOCAL has given. The map never changes.
+    ///
+    /// @param isBeforeTransaction whether to leave out the changes of the open transaction
+    public Map<String, String> sessionValues(boolean isBeforeTransaction) {
+        return (isBeforeTransaction ? atBegin : state).session();
+    }
+
+    /// Returns to the settings and the role with which the session began.
+    public void forgetSessionValues() {
+        enter(EMPTY);
+    }
+
     public void resetAll() {
         var keys = new ArrayList<>(state.session().keySet());
         keys.addAll(state.local().keySet());

@@ -49,8 +49,11 @@ public final class CommitWait {
     /// Returns the author for an asynchronous commit, or null if the current transaction must wait
     /// for the majority.
     SessionAsyncCommits.@Nullable Author asyncAuthor() {
-        // A commit has no LSN to report before a majority has it.
-        return durability().equals("off") && !context.settings.isOn("ha.report_commit_lsn")
+        // A commit has no LSN to report before a majority has it, and a session that has moved
+        // could not be told of a lost commit.
+        return durability().equals("off")
+                        && !context.failover.isEnabled()
+                        && !context.settings.isOn("ha.report_commit_lsn")
                 ? new SessionAsyncCommits.Author(
                         context.login.database(),
                         context.settings.get("session_authorization"),

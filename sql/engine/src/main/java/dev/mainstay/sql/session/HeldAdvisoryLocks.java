@@ -144,6 +144,10 @@ public final class HeldAdvisoryLocks implements AdvisoryLocks {
         return ofSession.containsKey(lock) || ofTransaction.contains(lock);
     }
 
+    boolean holdsAny(boolean withTransactionLocks) {
+        return !ofSession.isEmpty() || (withTransactionLocks && !ofTransaction.isEmpty());
+    }
+
     /// Returns a mark for [#rollbackTo].
     int mark() {
         return ofTransaction.size();

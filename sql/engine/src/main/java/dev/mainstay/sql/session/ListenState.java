@@ -87,6 +87,11 @@ public final class ListenState implements NotificationChannels {
         return List.copyOf(channels);
     }
 
+    /// Returns whether the session listens, or will when the current commit has ended.
+    boolean mayListen() {
+        return hasUncommittedListen || !channels.isEmpty();
+    }
+
     public void listen(String channel) {
         changes.add(new Change(channel, false));
     }

@@ -67,6 +67,7 @@ final class PortalRunner {
     void runSimple(StatementSource source, boolean isLast) {
         var statement = source.statement();
         context.tracking.begin(source);
+        context.failover.isMidQuery = !isLast;
         context.block.checkNotFailed(statement);
         boolean isAlone =
                 !context.isInImplicitBlock
@@ -77,7 +78,7 @@ final class PortalRunner {
                 () -> {
                     var tag = runUnnamed(source);
                     if (isLast || statement instanceof TransactionStmt) {
-                        commitImplicit();
+                        commitImplicit(tag);
                     }
                     complete(tag, statement);
                 });
@@ -313,6 +314,7 @@ final class PortalRunner {
     void forgetAttempt() {
         context.postponed.abandon();
         context.attempt.end();
+        context.failover.isMidQuery = false;
         retryAtSync = null;
         executions = 0;
         justBound = null;
@@ -390,7 +392,13 @@ final class PortalRunner {
     }
 
     private void commitImplicit() {
+        commitImplicit("");
+    }
+
+    /// @param tag the command tag that follows the commit; empty if it has been written
+    private void commitImplicit(@Nullable String tag) {
         if (context.block.state() == TransactionBlock.State.IMPLICIT) {
+            context.failover.expectCommit(tag);
             context.interrupts.commitImplicit();
         }
     }

@@ -266,7 +266,8 @@ public final class Session implements AutoCloseable {
     /// Handles an error: rolls back an implicit transaction, or marks the block as failed. Returns
     /// the error to send to the client.
     public SqlException fail(SqlException error) {
-        var explained = context.verifyError(context.interrupts.explain(error));
+        var explained =
+                context.verifyError(context.failover.explain(context.interrupts.explain(error)));
         context.log.error(LogLevel.ERROR, explained);
         context.counters.failed(explained);
         context.statistics.countError(explained.state());
@@ -359,6 +360,7 @@ public final class Session implements AutoCloseable {
     @Override
     public void close() {
         context.admission.leave();
+        context.failover.disable();
         // Every step runs even if an earlier one fails. They run from last to first.
         try (AutoCloseable _ = () -> context.node.forget(context.processId);
                 AutoCloseable _ = context.log::disconnected;

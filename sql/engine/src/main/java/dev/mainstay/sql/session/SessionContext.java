@@ -90,6 +90,7 @@ public final class SessionContext {
     public final StatementAttempt attempt = new StatementAttempt(this);
     public final PostponedProof postponed = new PostponedProof(this);
     public final SessionAsOf asOf = new SessionAsOf(this);
+    public final SessionFailover failover = new SessionFailover(this);
     public final SessionLog log = new SessionLog(this);
 
     /// Whether the current statement shares an implicit transaction with other statements.

@@ -297,6 +297,10 @@ public final class SessionEnv implements Env {
         random = new SeededRandom(value);
     }
 
+    boolean isSeeded() {
+        return random instanceof SeededRandom;
+    }
+
     private Runnable saveRandom() {
         var before = random instanceof SeededRandom seeded ? new SeededRandom(seeded) : random;
         return () -> random = before;

@@ -175,7 +175,7 @@ public final class SessionSlots implements ReplicationSlots {
         if (isTransactional) {
             return LogicalMessages.add(context.transaction(), message);
         }
-        context.attempt.forbid();
+        context.attempt.beforeLastingEffect();
         return LogicalMessages.commit(transactions(), context.databaseOid, message);
     }
 
@@ -264,6 +264,7 @@ public final class SessionSlots implements ReplicationSlots {
     }
 
     private boolean tryLock(String name, boolean waits) {
+context.attempt.beforeLastingEffect();
         var deadline = Deadline.in(PATIENCE);
         while (true) {
             var lock = SlotLock.tryTake(transactions(), context.processId, name);
@@ -348,6 +349,10 @@ public final class SessionSlots implements ReplicationSlots {
                             store().drop(name);
                             return temporary.remove(name);
                         });
+    }
+
+    boolean hasTemporary() {
+        return !temporary.isEmpty();
     }
 
     /// Drops the session's temporary slots. As in PostgreSQL, any error does so too.

@@ -23,7 +23,7 @@ final class SessionWatchdog {
     /// @param catalog must have been read after the session began
     static void check(Session session, CatalogView catalog) {
         var watchdog = new SessionWatchdog(session.context());
-        if (watchdog.mustEnd(catalog)) {
+        if (watchdog.mustEnd(catalog) || session.context().failover.mustEnd()) {
             session.terminate();
         } else {
             watchdog.checkSnapshotAge();

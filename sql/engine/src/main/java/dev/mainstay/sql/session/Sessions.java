@@ -435,6 +435,10 @@ public final class Sessions implements Backends, AutoCloseable {
         open.values().forEach(Session::terminate);
     }
 
+    boolean isStopping() {
+        return isStopping;
+    }
+
     /// Throws 57P01 after [#terminateAll]. A background job that began another statement would wait
     /// for a leader, and keep the store open with its snapshot.
     public void requireRunning() {

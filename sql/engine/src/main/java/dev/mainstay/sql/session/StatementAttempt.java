@@ -51,6 +51,12 @@ public final class StatementAttempt implements RetryLog {
         end();
     }
 
+    @Override
+    public void beforeLastingEffect() {
+        forbid();
+        context.failover.checkNotRepeated();
+    }
+
     /// Ends the attempt, so that no retry follows.
     void end() {
         canRetry = false;

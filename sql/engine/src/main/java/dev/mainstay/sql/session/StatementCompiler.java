@@ -237,8 +237,8 @@ public final class StatementCompiler {
     /// Returns the statement compiled for the current catalog. Its result columns must not change,
     /// because the client already knows them.
     public CompiledStatement refresh(CompiledStatement known) {
-        var prepared = known.prepared();
-        if (prepared == null) {
+        // A statement that has come from another node has columns, but no plan yet.
+        if (!known.isPlanned() && planned(known.source().statement()) == null) {
             return compile(known.source(), known.types(), known.variables());
         }
         var current = current(known);

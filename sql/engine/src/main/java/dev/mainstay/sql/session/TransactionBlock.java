@@ -269,6 +269,7 @@ public final class TransactionBlock {
         var current = context.commits.attempt() == null ? transaction : transaction();
         try {
             if (current != null) {
+                context.failover.attachReceipt(current);
                 context.commits.commit(current, asyncAuthor);
             }
             Interrupts.hold(settings::commit);
@@ -297,6 +298,7 @@ public final class TransactionBlock {
     private void forget() {
         timeout.stop();
         context.commits.setIdempotencyKey("");
+        context.failover.endTransaction();
         transaction = null;
         savepoints.clear();
         state = State.IDLE;

@@ -9,6 +9,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +44,11 @@ public record OneNodeCluster(
                 () -> {
                     throw new AssertionError("there are no other nodes to ask");
                 });
+    }
+
+    @Override
+    public SortedMap<String, String> sqlAddresses() {
+        return new TreeMap<>(Map.of(self(), leaderAddress()));
     }
 
     @Override

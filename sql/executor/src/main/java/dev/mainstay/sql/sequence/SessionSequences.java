@@ -13,6 +13,8 @@ import dev.mainstay.sql.table.layout.TableLayout;
 import dev.mainstay.sql.txn.DeadRanges;
 import dev.mainstay.sql.txn.PastState;
 import dev.mainstay.sql.txn.lock.TableLockMode;
+import dev.mainstay.statemachine.mvcc.ByteSink;
+import dev.mainstay.statemachine.mvcc.ByteSource;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -153,6 +155,31 @@ public final class SessionSequences implements Sequences {
     }
 
     @Override
+    public byte[] currentValues() {
+        var sink = new ByteSink(13 * (given.size() + 1));
+        if (!given.isEmpty()) {
+            sink.int32(last == null ? 0 : lastUsed).int64(last == null ? 0 : last);
+            given.forEach((sequence, value) -> sink.int32(sequence).int64(value));
+        }
+        return sink.toByteArray();
+    }
+
+    @Override
+    public void restoreCurrentValues(byte[] values) {
+        var source = new ByteSource(values);
+        given.clear();
+        last = null;
+        if (values.length > 0) {
+            lastUsed = source.int32();
+            long value = source.int64();
+            last = lastUsed == 0 ? null : value;
+        }
+        while (source.remaining() > 0) {
+            given.put(source.int32(), source.int64());
+        }
+    }
+
+    @Override
     public void discard() {
         env.session().retries().forbid();
         given.clear();
@@ -205,9 +232,10 @@ public final class SessionSequences implements Sequences {
         checkWritable("setval");
         checkAllowed(relation, "w");
         draws.giveBack(relation.storage());
-        allocator.set(locked(relation), value, isCalled);
+        var newest = locked(relation);
         // Other sessions may draw from the new position at once, so it cannot be taken back.
-        env.session().retries().forbid();
+        env.session().retries().beforeLastingEffect();
+        allocator.set(newest, value, isCalled);
         if (isCalled) {
             given.put(sequence, value);
         }

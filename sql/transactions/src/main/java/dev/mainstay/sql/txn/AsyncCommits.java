@@ -91,6 +91,10 @@ final class AsyncCommits {
             return false;
         }
         for (var expect : effects.expects()) {
+            // A fence fails a commit as rarely as a change of leader does.
+            if (CommitReceipts.owns(expect.key())) {
+                continue;
+            }
             if (!isRow(expect.key())
                     || !transaction.locks.holds(new LockRequest(expect.key(), mode(expect)))) {
                 return false;

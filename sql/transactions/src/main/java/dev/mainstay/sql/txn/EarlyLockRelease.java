@@ -76,7 +76,8 @@ final class EarlyLockRelease {
                 if (modes == 1 << RowLockMode.REWRITE.mode() && write instanceof Write.Put put) {
                     rows.put(key, put.value());
                 }
-            } else if (!key.equals(ChangeLogKeys.head(transaction.databaseOid()))) {
+            } else if (!key.equals(ChangeLogKeys.head(transaction.databaseOid()))
+                    && !CommitReceipts.owns(key)) {
                 return Map.of();
             }
         }

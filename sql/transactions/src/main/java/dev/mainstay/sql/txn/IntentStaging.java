@@ -156,7 +156,7 @@ final class IntentStaging {
             return false;
         }
         return switch (key.bytes()[1]) {
-            case CatalogPrefix.EPOCH, CatalogPrefix.NOTIFICATIONS -> true;
+            case CatalogPrefix.EPOCH, CatalogPrefix.NOTIFICATIONS, CatalogPrefix.RECEIPT -> true;
             case CatalogPrefix.CHANGE_LOG,
                     CatalogPrefix.COMMIT_SIZE,
                     CatalogPrefix.RUNNING_TRANSACTION ->

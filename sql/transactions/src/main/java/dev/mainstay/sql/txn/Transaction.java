@@ -17,6 +17,7 @@ import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.tuning.Thresholds;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// A transaction: it reads a snapshot, buffers its writes, and commits as one log command that
@@ -74,6 +75,9 @@ public final class Transaction {
 
     /// Set by [EarlyLockRelease] once other transactions may depend on this one's commit.
     @Nullable QueuedCommit queuedCommit;
+
+    /// Set by [CommitReceipts#attach].
+    UnaryOperator<ReplicatedStore.Effects> receipt = UnaryOperator.identity();
 
     Transaction(
             ReplicatedStore store,
@@ -469,7 +473,8 @@ public final class Transaction {
         }
         boolean isLarge =
                 buffer.hasSpilled() || readSet.hasSpilled() || buffer.heapBytes() > heapLimit / 2;
-        return new BufferedEffects(buffer, readSet).toEffects(number, isLarge, privateRanges);
+        return receipt.apply(
+                new BufferedEffects(buffer, readSet).toEffects(number, isLarge, privateRanges));
     }
 
     /// Makes a large commit count at its size for the lag of replication slots, if there are any.

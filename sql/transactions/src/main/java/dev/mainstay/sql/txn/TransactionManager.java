@@ -44,6 +44,7 @@ public final class TransactionManager {
     private final LeaderLocks locks;
     private final LocalLockOwners owners;
     private final IdempotentAttempts attempts;
+    private final CommitReceipts receipts;
     private final LeaderSnapshots leaderSnapshots;
 
     private final LocalTransactionIds ids = new LocalTransactionIds();
@@ -76,6 +77,7 @@ public final class TransactionManager {
         locks = owners.locks();
         moves = new MoveCleanup(store, MOVES_PAUSE_NANOS);
         attempts = new IdempotentAttempts(store);
+        receipts = new CommitReceipts(store);
         leaderSnapshots = new LeaderSnapshots(store);
         asyncCommits = new AsyncCommits(store, ids);
         earlyRelease = new EarlyLockRelease(store);
@@ -149,6 +151,7 @@ public final class TransactionManager {
             boolean hasMoreMoves = moves.deleteBatch(transaction);
             internal.commit();
             attempts.forgetOld();
+            receipts.forgetOld(store.clusterMicros());
             return DeadRanges.deleteBatch(store) || hasMoreMoves;
         }
     }
@@ -277,6 +280,10 @@ public final class TransactionManager {
     public void expireSnapshots(Transaction transaction) {
         boolean goesOn = transaction.isolation() == Isolation.READ_COMMITTED;
         transaction.snapshots().expire(goesOn ? store.open() : null);
+    }
+
+    public CommitReceipts receipts() {
+        return receipts;
     }
 
     public LeaderSnapshots leaderSnapshots() {

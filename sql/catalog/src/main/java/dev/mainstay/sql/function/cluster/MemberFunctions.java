@@ -40,7 +40,7 @@ public final class MemberFunctions {
 
     /// Called before the change, because a change that times out may still take effect.
     static void audit(CallSite call, String function, String detail) {
-        call.env().session().retries().forbid();
+        call.env().session().retries().beforeLastingEffect();
         call.env().session().auditLog().record(function, detail);
     }
 

@@ -175,7 +175,7 @@ public final class RecoveryFunctions {
     private static @Nullable String switchOver(
             CallSite call, @Nullable String target, boolean waits, Duration patience) {
         var cluster = cluster(call);
-        call.env().session().retries().forbid();
+        call.env().session().retries().beforeLastingEffect();
         call.env().session().auditLog().record("ha.switchover", target == null ? "" : target);
         if (!waits) {
             cluster.beginSwitchOver(target, patience);

@@ -31,6 +31,7 @@ final class TransactionCommands {
         return switch (statement.kind()) {
             case BEGIN, START -> begin(statement);
             case COMMIT -> {
+                context.failover.expectCommit(statement.chain() ? null : "COMMIT");
                 var tag = context.block.state() == TransactionBlock.State.FAILED;
                 end(statement, "COMMIT", !tag);
                 yield RunningStatement.done(tag ? "ROLLBACK" : "COMMIT");

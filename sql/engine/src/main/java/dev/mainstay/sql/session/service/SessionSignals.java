@@ -49,7 +49,7 @@ public final class SessionSignals implements BackendSignals {
         checkAllowed(signal, target.role);
         // A statement that relieves an overloaded node must not queue behind its targets.
         context.admission.leave();
-        context.attempt.forbid();
+        context.attempt.beforeLastingEffect();
         context.client.audit(new AuditedChange(signal + " SESSION", Integer.toString(processId)));
         return !ask(member, new SignalSession(signal, processId)).isEmpty();
     }

@@ -9,6 +9,7 @@ import dev.mainstay.sql.setting.SessionSettings;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// A session's prepared statements. The protocol's Parse and SQL's PREPARE share one namespace. The
@@ -19,7 +20,7 @@ public final class NamedStatements {
     public static final class Named {
 
         final long preparedMicros = SessionClock.micros();
-        final boolean isFromSql;
+        public final boolean isFromSql;
         public CompiledStatement compiled;
         private long genericPlans;
         private long customPlans;
@@ -45,6 +46,17 @@ public final class NamedStatements {
     /// session's thread, for the threads that log its statements.
     private volatile boolean hasSensitive;
 
+    private int changes;
+
+    /// Returns a counter that grows whenever a statement with a name is added or removed.
+    public int changes() {
+        return changes;
+    }
+
+    public void forEach(BiConsumer<String, Named> action) {
+        byName.forEach(action);
+    }
+
     public boolean hasSensitive() {
         return hasSensitive;
     }
@@ -54,6 +66,7 @@ public final class NamedStatements {
         if (isFromSql && Secrets.isSensitive(compiled.source().text())) {
             hasSensitive = true;
         }
+        changes += name.isEmpty() ? 0 : 1;
         byName.put(name, new Named(compiled, isFromSql));
     }
 
@@ -88,11 +101,13 @@ public final class NamedStatements {
     }
 
     public void remove(String name) {
+        changes += name.isEmpty() ? 0 : 1;
         byName.remove(name);
     }
 
     /// Removes all statements but the unnamed one.
     public void clear() {
+        changes++;
         byName.keySet().removeIf(name -> !name.isEmpty());
     }
 
@@ -100,6 +115,7 @@ public final class NamedStatements {
     public Runnable mark() {
         var before = Map.copyOf(byName);
         return () -> {
+            changes++;
             byName.clear();
             byName.putAll(before);
         };

@@ -10,6 +10,9 @@ public enum LockLoss {
     READ_LOCKS,
     OTHERS;
 
+    private static final String MESSAGE =
+            "could not serialize access because the transaction has lost its locks";
+
     /// Returns the loss after these locks are forfeited too.
     LockLoss and(HeldLocks forfeited) {
         return this != OTHERS && forfeited.hasOnlyReadLocks() ? READ_LOCKS : OTHERS;
@@ -21,9 +24,12 @@ public enum LockLoss {
         }
     }
 
+    public static boolean isError(SqlException error) {
+        return MESSAGE.equals(error.getMessage());
+    }
+
     public static SqlException error() {
-        return SqlErrors.serializationFailure(
-                        "could not serialize access because the transaction has lost its locks")
+        return SqlErrors.serializationFailure(MESSAGE)
                 .withDetail(
                         "The leader has changed or was out of reach, and another session may have"
                                 + " had one of the locks meanwhile.")

@@ -14,6 +14,7 @@ import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.tuning.Thresholds;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -353,6 +354,25 @@ public interface ReplicatedStore {
         public Effects within(long millis) {
             return new Effects(
                     id, readAt, lockTerm, writes, expects, ranges, purged, millis, spilled,
+                    intents);
+        }
+
+        /// Returns these effects with one more write and one more expectation.
+        public Effects and(Write write, Expect expect) {
+            var allWrites = new ArrayList<>(writes);
+            allWrites.add(write);
+            var allExpects = new ArrayList<>(expects);
+            allExpects.add(expect);
+            return new Effects(
+                    id,
+                    readAt,
+                    lockTerm,
+                    allWrites,
+                    allExpects,
+                    ranges,
+                    purged,
+                    timeoutMillis,
+                    spilled,
                     intents);
         }
 

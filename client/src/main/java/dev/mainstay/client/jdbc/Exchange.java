@@ -1,0 +1,179 @@
+package dev.mainstay.client.jdbc;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/// What pgjdbc has sent in one go, and what it has been shown of the answer. The exchange ends when
+/// each Sync, Query and FunctionCall has had its ReadyForQuery.
+///
+/// An answer is held back until it is whole, because what nobody has seen need not come out the
+/// same in a replay.
+final class Exchange {
+
+    /// The most bytes of requests that are kept for a transaction's replay.
+    static final int KEPT_BYTES_MAX = 16 << 20;
+
+    private static final int HELD_BYTES_MAX = 256 << 10;
+
+    final long beganMillis = System.currentTimeMillis();
+
+    /// Where the answer begins in the current session's stream.
+    long start;
+
+    /// Whether a session that is lost may have run the request.
+    boolean isRepeated;
+
+    int recoveries;
+
+    /// Null if the request is too large.
+    private @Nullable ByteArrayOutputStream request = new ByteArrayOutputStream();
+
+    /// The header of the request's next message, and the bytes that its current message lacks.
+    private final ByteBuffer header = ByteBuffer.allocate(Message.HEADER);
+
+    private int lacking;
+
+    /// The answers that the request calls for: ReadyForQuery messages, and completed statements.
+    private int readies;
+
+    private int statements;
+    private boolean endsInSync;
+
+    private final List<Message> held = new ArrayList<>();
+    private int heldReadies;
+    private long heldBytes;
+
+    private final Shown shown = new Shown();
+
+    /// The messages of an answer, as a count and a digest.
+    static final class Shown {
+        private @Nullable MessageDigest digest;
+        int messages;
+        int readies;
+        int completions;
+
+        /// False while the application has only been asked for the data of a COPY.
+        boolean hasResults;
+
+        void add(Message message) {
+            messages++;
+            readies += message.type() == 'Z' ? 1 : 0;
+            completions += message.isCompletion() ? 1 : 0;
+            hasResults |= message.type() != 'G';
+            try {
+                digest = digest == null ? MessageDigest.getInstance("SHA-256") : digest;
+            } catch (NoSuchAlgorithmException e) {
+                throw new IllegalStateException("every JDK has it", e);
+            }
+            digest.update(message.bytes(), 0, message.type() == 'G' ? 1 : message.bytes().length);
+        }
+
+        byte[] hash() {
+            try {
+                return digest == null ? new byte[0] : ((MessageDigest) digest.clone()).digest();
+            } catch (CloneNotSupportedException e) {
+                // No other answer will have this hash.
+                return Message.utf8(UUID.randomUUID().toString());
+            }
+        }
+    }
+
+    /// What a replay needs of an exchange.
+    ///
+    /// @param readies how many ReadyForQuery messages the whole answer has
+    /// @param messages how many messages were shown
+    record Recorded(byte[] request, int readies, int messages, byte[] hash) {}
+
+    void addRequest(byte[] bytes, int from, int length) {
+        if (request != null && length > KEPT_BYTES_MAX - request.size()) {
+            request = null;
+        }
+        if (request != null) {
+            request.write(bytes, from, length);
+        }
+        for (int at = from, end = from + length; at < end; ) {
+            if (lacking > 0) {
+                int skipped = Math.min(lacking, end - at);
+                lacking -= skipped;
+                at += skipped;
+            } else if (!header.put(bytes[at++]).hasRemaining()) {
+                count((char) header.get(0));
+                lacking = header.getInt(1) - 4;
+                header.clear();
+            }
+        }
+    }
+
+    private void count(char type) {
+        readies += type == 'S' || type == 'Q' || type == 'F' ? 1 : 0;
+        statements += type == 'E' || type == 'Q' ? 1 : 0;
+        endsInSync = type == 'S';
+    }
+
+    /// Holds a message back, and returns whether the held messages must be shown now.
+    boolean hold(Message message) {
+        held.add(message);
+        heldBytes += message.bytes().length;
+        heldReadies += message.type() == 'Z' ? 1 : 0;
+        return heldReadies >= unanswered()
+                || heldBytes > HELD_BYTES_MAX
+                || message.type() == 'G'
+                || message.type() == 'N'
+                // The client of a COPY looks for an error while it sends.
+                || (message.type() == 'E' && shown.messages > 0);
+    }
+
+    /// Returns the held messages, which count as shown from now on.
+    List<Message> release() {
+        var released = List.copyOf(held);
+        discardHeld();
+        for (var message : released) {
+            if (message.type() == 'G' && endsInSync) {
+                // The node ignores a Sync during a COPY, and pgjdbc sends another.
+                readies--;
+            }
+            if (!message.isFailover('V')) {
+                shown.add(message);
+            }
+        }
+        return released;
+    }
+
+    void discardHeld() {
+        held.clear();
+        heldBytes = 0;
+        heldReadies = 0;
+    }
+
+    /// Returns how many ReadyForQuery messages pgjdbc still waits for.
+    int unanswered() {
+        return readies - shown.readies;
+    }
+
+    /// Returns whether the last ReadyForQuery is all that the answer lacks.
+    boolean lacksOnlyReady() {
+        long completions = shown.completions + held.stream().filter(Message::isCompletion).count();
+        return unanswered() - heldReadies == 1 && completions >= statements;
+    }
+
+    boolean hasArrivals() {
+        return shown.messages > 0 || !held.isEmpty();
+    }
+
+    boolean hasShownResults() {
+        return shown.hasResults;
+    }
+
+    /// Returns null if the request was too large to keep.
+    @Nullable Recorded recorded() {
+        return request == null
+                ? null
+                : new Recorded(request.toByteArray(), readies, shown.messages, shown.hash());
+    }
+}

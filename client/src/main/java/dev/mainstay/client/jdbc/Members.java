@@ -1,0 +1,155 @@
+package dev.mainstay.client.jdbc;
+
+import dev.mainstay.client.internal.Liveness;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// What the connections to one list of hosts know about the cluster. Thread-safe. The knowledge is
+/// only a hint, because every node serves every transaction.
+final class Members {
+
+    /// How long a node is the last choice after it has failed.
+    private static final long AVOIDED_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private static final Map<List<Object>, Members> SHARED = new ConcurrentHashMap<>();
+
+    /// What a node says of itself and its cluster. Members are named by their advertised addresses.
+    ///
+    /// @param leader empty if the node knows none
+    /// @param isReadOnly whether the whole cluster is a standby or is fenced
+    record Report(
+            String cluster,
+            long term,
+            String self,
+            String leader,
+            boolean isReadOnly,
+            List<String> members) {
+
+        static final Report NONE = new Report("", 0, "", "", true, List.of());
+
+        static Report of(Message message) {
+            var fields = message.fields().stream().map(Message::text).toList();
+            return new Report(
+                    fields.get(0),
+                    Long.parseLong(fields.get(1)),
+                    fields.get(2),
+                    fields.get(3),
+                    Boolean.parseBoolean(fields.get(4)),
+                    fields.subList(5, fields.size()));
+        }
+    }
+
+    private final List<String> seeds;
+    private final boolean discovers;
+
+    /// The advertised address of the node that has last answered at an address.
+    private final Map<String, String> advertised = new ConcurrentHashMap<>();
+
+    private final Map<String, Long> failedNanos = new ConcurrentHashMap<>();
+    private volatile Report newest = Report.NONE;
+
+    private Members(Options options) {
+        seeds = options.seeds();
+        discovers = options.discoversMembers();
+    }
+
+    static Members of(Options options) {
+        return SHARED.computeIfAbsent(
+                List.of(options.seeds(), options.discoversMembers()), key -> new Members(options));
+    }
+
+    synchronized void learn(String address, Report report) {
+        advertised.put(address, report.self);
+        boolean isNewer =
+                report.cluster.equals(newest.cluster)
+                        ? report.term >= newest.term && !report.leader.isEmpty()
+                        : !report.isReadOnly || newest.isReadOnly;
+        if (isNewer) {
+            newest = report;
+        }
+    }
+
+    /// Returns whether any node has ever answered.
+    boolean isKnown() {
+        return !advertised.isEmpty();
+    }
+
+    void failed(String address) {
+        failedNanos.put(address, System.nanoTime());
+    }
+
+    /// Returns the seeds, and the members that no seed is known to lead to.
+    List<String> addresses() {
+        var all = new LinkedHashSet<>(seeds);
+        if (discovers) {
+            var others = new ArrayList<>(newest.members);
+            seeds.stream()
+                    .filter(seed -> !hasFailed(seed))
+                    .forEach(seed -> others.remove(advertised.get(seed)));
+            all.addAll(others);
+        }
+        return List.copyOf(all);
+    }
+
+    /// Returns all addresses, the best first.
+    List<String> candidates(boolean wantsFollower) {
+        var ranks = new HashMap<String, Integer>();
+        for (var address : addresses()) {
+            int health = Liveness.ofSql(address).isSilent() ? 8 : hasFailed(address) ? 4 : 0;
+            int role = hasRole(address, wantsFollower) ? 0 : isUnexplored(address) ? 1 : 2;
+            ranks.put(address, health + role);
+        }
+        var all = new ArrayList<>(ranks.keySet());
+        Collections.shuffle(all);
+        all.sort(Comparator.comparing(address -> ranks.getOrDefault(address, 0)));
+        return all;
+    }
+
+    /// Returns whether a session has no reason to leave this address.
+    boolean suits(String address, boolean wantsFollower) {
+        return hasRole(address, wantsFollower) && !hasFailed(address);
+    }
+
+    /// Returns an address that may suit, or null.
+    @Nullable String better(boolean wantsFollower) {
+        var best = candidates(wantsFollower).get(0);
+        return !hasFailed(best) && (hasRole(best, wantsFollower) || isUnexplored(best))
+                ? best
+                : null;
+    }
+
+    private boolean hasRole(String address, boolean wantsFollower) {
+        var known = newest;
+        var member = advertised.getOrDefault(address, address);
+        return known.members.contains(member) && known.leader.equals(member) != wantsFollower;
+    }
+
+    private boolean isUnexplored(String address) {
+        return !advertised.containsKey(address) && !newest.members.contains(address);
+    }
+
+    /// A failed node counts as such until it answers a probe, so that no transaction waits for it.
+    private boolean hasFailed(String address) {
+        var failed = failedNanos.get(address);
+        if (failed == null) {
+            return false;
+        }
+        if (System.nanoTime() - failed > AVOIDED_NANOS) {
+            var liveness = Liveness.ofSql(address);
+            if (liveness.isAnswering()) {
+                failedNanos.remove(address, failed);
+                return false;
+            }
+            liveness.probe();
+        }
+        return true;
+    }
+}

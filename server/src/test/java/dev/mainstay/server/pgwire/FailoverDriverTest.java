@@ -1,0 +1,301 @@
+package dev.mainstay.server.pgwire;
+
+import org.junit.jupiter.api.Tag;
+import java.io.IOException;
+import org.junit.jupiter.api.AfterEach;
+import java.io.StringReader;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.PGConnection;
+import dev.mainstay.support.FreePorts;
+import java.util.ArrayList;
+import java.sql.DriverManager;
+import java.util.Map;
+import java.sql.SQLException;
+import org.junit.jupiter.api.BeforeEach;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Test;
+import dev.mainstay.support.Await;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.util.List;
+
+import static dev.mainstay.server.pgwire.Clients.answer;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.mainstay.sql.session.Sessions;
+import java.sql.Connection;
+import java.sql.Statement;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+
+/// The driver for `jdbc:mainstay:` URLs, when a connection is lost at a chosen moment.
+class FailoverDriverTest {
+
+    private final Sessions sessions = DevServer.sessions(500);
+    private PgPort server;
+    private CuttingProxy proxy;
+    private Connection other;
+    private Connection session;
+
+    @BeforeEach
+    void open() throws IOException, SQLException {
+        server = PgPort.open("127.0.0.1", 0, sessions, (_, _, _) -> {});
+        proxy = new CuttingProxy(server.port());
+        other = Clients.connect(server);
+        answer(other, "CREATE TABLE t (id serial PRIMARY KEY, n int); INSERT INTO t VALUES (0, 0)");
+        session = connect(proxy.address(), "");
+    }
+
+    @AfterEach
+    void close() throws IOException, SQLException {
+        session.close();
+        other.close();
+        proxy.close();
+        server.close();
+    }
+
+    private static Connection connect(String hosts, String more) throws SQLException {
+        return DriverManager.getConnection("jdbc:mainstay://" + hosts + "/postgres?user=postgres&sslmode=disable&discoverMembers=false" + more);
+    }
+
+    private static void assertFails(String state, ThrowingCallable call) {
+        assertThatThrownBy(call).isInstanceOfSatisfying(SQLException.class, e -> assertThat(e.getSQLState()).as(e.toString()).isEqualTo(state));
+    }
+
+    /// Uses each kind of request, and leaves the table as it was if each took effect once.
+    private static void work(Connection on) throws SQLException, IOException {
+        try (var add = on.prepareStatement("UPDATE t SET n = n + ? WHERE id = 0");
+                var insert = on.prepareStatement("INSERT INTO t (n) VALUES (10)", new String[] {"id"});
+                var plain = on.createStatement()) {
+            add.setInt(1, 1);
+            assertThat(add.executeUpdate()).isOne();
+            insert.executeUpdate();
+            var keys = insert.getGeneratedKeys();
+            keys.next();
+            assertThat(answer(on, "SELECT id FROM t WHERE id = lastval()")).isEqualTo(keys.getString(1));
+            var copy = on.unwrap(PGConnection.class).getCopyAPI();
+            assertThat(copy.copyIn("COPY t (n) FROM STDIN", new StringReader("100\n"))).isOne();
+            on.setAutoCommit(false);
+            add.addBatch();
+            add.addBatch();
+            assertThat(add.executeBatch()).containsExactly(1, 1);
+            var savepoint = on.setSavepoint();
+            assertThat(answer(on, "SELECT 1 / 0")).startsWith("22012");
+            on.rollback(savepoint);
+            plain.setFetchSize(2);
+            int sum = 0;
+            for (var rows = plain.executeQuery("SELECT n FROM t ORDER BY n"); rows.next(); ) {
+                sum += rows.getInt(1);
+            }
+            assertThat(sum).isEqualTo(113);
+            assertThat(plain.executeUpdate("DELETE FROM t WHERE id > 0")).isEqualTo(2);
+            plain.execute("SET my.key = " + keys.getString(1));
+            on.commit();
+            on.setAutoCommit(true);
+            assertThat(answer(on, "SHOW my.key")).isEqualTo(keys.getString(1));
+            assertThat(answer(on, "UPDATE t SET n = n - 3 RETURNING n")).isEqualTo("0");
+        }
+    }
+
+    private void cutEverywhere(String more, int step) throws SQLException, IOException {
+        try (var on = connect(proxy.address(), more)) {
+            for (var left : List.of(proxy.answerBytes, proxy.requestBytes)) {
+                int at = 0;
+                do {
+                    left.set(at);
+                    work(on);
+                    at += step;
+                } while (left.getAndSet(Long.MAX_VALUE) > at);
+                assertThat(at).isGreaterThan(500);
+            }
+        }
+    }
+
+    @Test
+    void aConnectionThatIsLostAnywhere_isNotNoticed() throws SQLException, IOException {
+        cutEverywhere("", 29);
+    }
+
+    @Tag("long")
+    @Tag("release")
+    @ParameterizedTest
+    @ValueSource(strings = {"", "&preferQueryMode=simple", "&prepareThreshold=0", "&prepareThreshold=-1", "&autosave=always&cleanupSavepoints=true"})
+    void aConnectionThatIsLostAtAnyMessage_isNotNoticed(String more) throws SQLException, IOException {
+        cutEverywhere(more, 4);
+    }
+
+    @Test
+    void withoutAFault_thereIsNoFurtherRoundTrip() throws SQLException, IOException {
+        try (var plain = DriverManager.getConnection("jdbc:postgresql://" + proxy.address() + "/postgres?user=postgres")) {
+            var counts = new ArrayList<Integer>();
+            for (var on : List.of(plain, session)) {
+                proxy.roundTrips.set(0);
+                work(on);
+                counts.add(proxy.roundTrips.get());
+            }
+            assertThat(counts.getLast()).isPositive().isLessThanOrEqualTo(counts.getFirst());
+        }
+    }
+
+    private void interruptAfterAReadThatChanges() throws SQLException, IOException {
+        session.setAutoCommit(false);
+        answer(session, "INSERT INTO t VALUES (1, " + answer(session, "SELECT n FROM t") + ")");
+        proxy.cutAll();
+        answer(other, "UPDATE t SET n = n + 1");
+    }
+
+    @Test
+    void aReplayWithAnotherResult_failsTheTransaction_andNotTheConnection() throws Exception {
+        interruptAfterAReadThatChanges();
+        assertFails("40001", session::commit);
+
+        interruptAfterAReadThatChanges();
+        assertThat(answer(session, "INSERT INTO t VALUES (2, 2)")).startsWith("40001");
+        proxy.cutAll();
+        assertThat(answer(session, "INSERT INTO t VALUES (2, 2)")).startsWith("40001");
+        assertFails("40001", session::commit);
+
+        interruptAfterAReadThatChanges();
+        session.rollback();
+
+        assertThat(answer(session, "SELECT count(*) FROM t")).isEqualTo("1");
+    }
+
+    @Test
+    void aReplay_repeatsNoCommit() throws Exception {
+        answer(session, "BEGIN; UPDATE t SET n = n + 1; COMMIT AND CHAIN");
+        proxy.cutAll();
+        assertThat(answer(session, "COMMIT")).startsWith("40001");
+
+        proxy.answerBytes.set(0);
+        assertThat(answer(session, "DO $$BEGIN UPDATE t SET n = n + 1; COMMIT; END$$")).startsWith("08007");
+        assertThat(answer(other, "SELECT n FROM t")).isEqualTo("2");
+    }
+
+    @Test
+    void anEffectThatNoRollbackUndoes_isNotRepeated() throws Exception {
+        proxy.answerBytes.set(0);
+        assertThat(answer(session, "SELECT setval('t_id_seq', 7)")).startsWith("40003");
+        assertThat(answer(session, "SELECT setval('t_id_seq', 8)")).isEqualTo("8");
+    }
+
+    @Test
+    void aLargeResult_goesOnOnlyIfItBeginsTheSame() throws Exception {
+        var query = "SELECT repeat(%s::text, 1000) FROM generate_series(10, 500) g";
+        proxy.answerBytes.set(500_000);
+        assertThat(answer(session, query.formatted("g"))).startsWith("1010");
+        proxy.answerBytes.set(500_000);
+        assertThat(answer(session, query.formatted("random()"))).startsWith("40001");
+        assertThat(answer(session, "SELECT 1")).isEqualTo("1");
+    }
+
+    @Test
+    void settingsAndStatements_move() throws Exception {
+        answer(session, "CREATE ROLE clerk; SET log_statement = none; SET TIME ZONE 'Asia/Tokyo'");
+        answer(session, "PREPARE twice (int) AS SELECT 2 * $1; SET ROLE clerk");
+        session.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
+        answer(session, "BEGIN; SET TIME ZONE 'UTC'; ROLLBACK");
+        for (int i = 0; i < 2; i++) {
+            proxy.cutAll();
+            assertThat(answer(session, "SELECT current_user")).isEqualTo("clerk");
+            assertThat(answer(session, "SHOW TimeZone")).isEqualTo("Asia/Tokyo");
+            assertThat(answer(session, "SHOW transaction_isolation")).isEqualTo("serializable");
+            assertThat(answer(session, "EXECUTE twice (4)")).isEqualTo("8");
+        }
+        answer(session, "DISCARD ALL");
+        proxy.cutAll();
+        assertThat(answer(session, "SELECT current_user")).isEqualTo("postgres");
+        assertThat(answer(session, "EXECUTE twice (4)")).startsWith("26000");
+    }
+
+    @Test
+    void aMovedStatement_isNotMisread_afterItsColumnsHaveChanged() throws Exception {
+        try (var on = connect(proxy.address(), "&prepareThreshold=-1");
+                var query = on.prepareStatement("SELECT n FROM t")) {
+            query.executeQuery().close();
+            proxy.cutAll();
+            answer(other, "ALTER TABLE t ALTER n TYPE real USING 1.5");
+
+            var rows = query.executeQuery();
+            rows.next();
+            assertThat(rows.getObject(1)).isEqualTo(1.5f);
+        }
+    }
+
+    @Test
+    void stateThatCannotMove_endsTheConnection_untilItIsGivenUp() throws Exception {
+        var undone = Map.of(
+                "SELECT pg_advisory_lock(1)", "SELECT pg_advisory_unlock(1)",
+                "BEGIN; SELECT pg_advisory_xact_lock(2)", "COMMIT",
+                "LISTEN news", "UNLISTEN news",
+                "CREATE TEMP TABLE mine ()", "DROP TABLE mine",
+                "CREATE FUNCTION pg_temp.f() RETURNS int RETURN 1", "DISCARD TEMP",
+                "DECLARE c CURSOR WITH HOLD FOR SELECT 1", "CLOSE c");
+        for (var state : undone.entrySet()) {
+            try (var on = connect(proxy.address(), "")) {
+                answer(on, state.getKey());
+                answer(on, state.getValue());
+                proxy.cutAll();
+                assertThat(answer(on, "SELECT 1")).as(state.getValue()).isEqualTo("1");
+
+                answer(on, state.getKey());
+                proxy.cutAll();
+                assertThat(answer(on, "SELECT 1")).as(state.getKey()).startsWith("08006");
+                assertThat(on.isClosed()).isTrue();
+            }
+        }
+    }
+
+    @Test
+    void aCommitWhoseAnswerIsLost_succeeds_althoughItsSessionCannotMove() throws Exception {
+        session.setAutoCommit(false);
+        answer(session, "UPDATE t SET n = 1; CREATE TEMP TABLE t (n int)");
+        proxy.answerBytes.set(0);
+
+        session.commit();
+
+        assertThat(answer(other, "SELECT n FROM t")).isEqualTo("1");
+        assertThat(answer(session, "SELECT n FROM t")).startsWith("08006");
+    }
+
+    @Test
+    void aTerminatedSession_andACancelledStatement_doNotGoOn() throws Exception {
+        try (var slow = session.createStatement()) {
+            proxy.cutAll();
+            answer(session, "SELECT 1");
+            Thread.startVirtualThread(new FutureTask<>(() -> {
+                Await.value("the statement runs", () -> answer(other, "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'PgSleep'"), "1"::equals);
+                slow.cancel();
+                return true;
+            }));
+            assertFails("57014", () -> slow.execute("SELECT pg_sleep(200)"));
+            assertFails("57P01", () -> slow.execute("SELECT pg_terminate_backend(pg_backend_pid()), pg_sleep(200)"));
+        }
+        assertThat(session.isClosed()).isTrue();
+    }
+
+    @Test
+    void aFrozenNode_isLeft_andCannotCommitWhenItRunsAgain() throws Exception {
+        try (var second = new CuttingProxy(server.port());
+                var on = connect(proxy.address() + "," + second.address(), "")) {
+            var frozen = second.roundTrips.get() > 0 ? second : proxy;
+            var old = "SELECT count(*) FROM pg_stat_activity WHERE pid = " + answer(on, "SELECT pg_backend_pid()");
+            frozen.freeze();
+
+            assertThat(answer(on, "UPDATE t SET n = n + 1 RETURNING n")).isEqualTo("1");
+
+            frozen.thaw();
+            Await.value("the old session ends", () -> answer(other, old), "0"::equals);
+            assertThat(answer(other, "SELECT n FROM t")).isEqualTo("1");
+        }
+    }
+
+    @Test
+    void badUrls_areRefusedWithTheCause() {
+        for (var more : List.of("failoverTimeout=0", "readFromFollowers=1", "readfromfollowers=true", "targetServerType=secondary")) {
+            assertFails("22023", () -> connect(proxy.address(), "&" + more));
+        }
+        assertFails("22023", () -> connect("", ""));
+        assertFails("28000", () -> connect(proxy.address(), "&user=nobody"));
+        assertFails("08001", () -> connect("127.0.0.1:" + FreePorts.one(), ""));
+    }
+}

@@ -1,0 +1,239 @@
+package dev.mainstay.sql.session;
+
+import dev.mainstay.sql.ast.RawStmt;
+import dev.mainstay.sql.ast.SessionStmt.PrepareStmt;
+import dev.mainstay.sql.catalog.CatalogView.Namespace;
+import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.service.SessionClock;
+import dev.mainstay.sql.session.statement.CompiledStatement;
+import dev.mainstay.sql.session.statement.NamedStatements;
+import dev.mainstay.sql.session.statement.ResultColumn;
+import dev.mainstay.sql.session.statement.StatementSource;
+import dev.mainstay.sql.setting.AsOfSetting;
+import dev.mainstay.sql.type.Oids;
+import dev.mainstay.statemachine.mvcc.ByteSink;
+import dev.mainstay.statemachine.mvcc.ByteSource;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+
+/// The state of a session that outlasts its transactions, as named values. A client keeps them, and
+/// gives them to a session on another node. An empty value stands for none.
+///
+/// The values come back from the client, so they get the checks of the statements that make them.
+/// Nodes of two releases exchange them during an upgrade, so their encodings never change.
+public final class PortableState {
+
+    /// The one value that the client reads: what keeps the session from moving, as text.
+    private static final String PIN = "pin";
+
+    private static final String SETTINGS = "settings";
+    private static final String SEQUENCES = "sequences";
+    private static final String STATEMENT = "statement ";
+
+    /// These settings change what the session may do, so they are set last, in this order.
+    private static final List<String> SET_LAST =
+            List.of("session_authorization", "role", AsOfSetting.NAME);
+
+    private final SessionContext context;
+
+    // What the client has.
+    private final Map<String, NamedStatements.Named> statements = new HashMap<>();
+    private int statementChanges;
+    private Map<String, String> settings = Map.of();
+    private byte[] sequences = {};
+    private String pin = "";
+
+    public PortableState(SessionContext context) {
+        this.context = context;
+    }
+
+    /// Passes on the values that the client lacks, and notes that it has them.
+    public void report(BiConsumer<String, byte[]> client) {
+        report(client, false);
+    }
+
+    /// Passes on the values that the client will lack when the current transaction has committed.
+    public void reportForReceipt(BiConsumer<String, byte[]> client) {
+        report(client, true);
+    }
+
+    private void report(BiConsumer<String, byte[]> client, boolean isCommitting) {
+        boolean isOpen = context.block.state() != TransactionBlock.State.IDLE;
+        var nowSettings = context.settings.sessionValues(isOpen && !isCommitting);
+        if (!nowSettings.equals(settings)) {
+            var sink = new ByteSink(64);
+            new TreeMap<>(nowSettings).forEach((name, value) -> sink.text(name).text(value));
+            client.accept(SETTINGS, sink.toByteArray());
+        }
+        var nowSequences = context.engineServices.sequences().currentValues();
+        if (!Arrays.equals(nowSequences, sequences)) {
+            client.accept(SEQUENCES, nowSequences);
+        }
+        var nowPin = pin(isCommitting);
+        if (!nowPin.equals(pin)) {
+            client.accept(PIN, nowPin.getBytes(StandardCharsets.UTF_8));
+        }
+        if (statementChanges != context.statements.changes()) {
+            reportStatements(client, isCommitting ? new HashMap<>(statements) : statements);
+        }
+        if (!isCommitting) {
+            settings = nowSettings;
+            sequences = nowSequences;
+            statementChanges = context.statements.changes();
+            pin = nowPin;
+            context.failover.isPinned = !pin.isEmpty();
+        }
+    }
+
+    private String pin(boolean isCommitting) {
+        if (context.locks.holdsAny(/* withTransactionLocks= */ !isCommitting)) {
+            return "an advisory lock";
+        }
+        if (context.listening.mayListen()) {
+            return "a channel of LISTEN";
+        }
+        if (hasTemporaryObjects(isCommitting)) {
+            return "temporary objects";
+        }
+        if (context.slots.hasTemporary()) {
+            return "a temporary replication slot";
+        }
+        if (context.portals.list().stream().anyMatch(Portal::isHeld)) {
+            return "a cursor WITH HOLD";
+        }
+        return context.env.isSeeded() ? "a seed for random()" : "";
+    }
+
+    /// Uncommitted objects do not count, because a replay creates them again.
+    private boolean hasTemporaryObjects(boolean isCommitting) {
+        int schema = context.catalog.temporaryNamespace();
+        if (schema == 0) {
+            return false;
+        }
+        var catalog =
+                isCommitting
+                        ? context.catalog.latest(context.transaction(), context.node.transactions())
+                        : context.node.currentCatalog(context.databaseOid);
+        return !catalog.relationsIn(schema).isEmpty()
+                || catalog.mentioning(schema).stream().anyMatch(one -> !(one instanceof Namespace));
+    }
+
+    private void reportStatements(
+            BiConsumer<String, byte[]> client, Map<String, NamedStatements.Named> known) {
+        for (var name : List.copyOf(known.keySet())) {
+            if (context.statements.find(name) == null) {
+                known.remove(name);
+                client.accept(STATEMENT + name, new byte[0]);
+            }
+        }
+        context.statements.forEach((name, named) -> {
+            if (!name.isEmpty() && !named.equals(known.put(name, named))) {
+                client.accept(STATEMENT + name, encode(named));
+            }
+        });
+    }
+
+    private static byte[] encode(NamedStatements.Named named) {
+        var compiled = named.compiled;
+        var sink = new ByteSink(256).int8(named.isFromSql ? 1 : 0);
+        sink.text(compiled.source().text()).int32(compiled.source().raw().from());
+        sink.varint(compiled.parameterTypes().size());
+        compiled.parameterTypes().forEach(sink::int32);
+        var columns = compiled.columns();
+        sink.int8(columns == null ? 0 : 1);
+        for (var column : columns == null ? List.<ResultColumn>of() : columns) {
+            sink.text(column.name()).int32(column.type().oid()).int32(column.typmod());
+            sink.int32(column.table()).int32(column.attribute());
+        }
+        return sink.toByteArray();
+    }
+
+    /// Adopts a value that another session has reported. Call it between transactions.
+    public void restore(String name, byte[] value) {
+        context.interrupts.run(() -> {
+            if (name.equals(SETTINGS)) {
+                restoreSettings(new ByteSource(value));
+            } else if (name.equals(SEQUENCES)) {
+                context.engineServices.sequences().restoreCurrentValues(value);
+                sequences = value;
+            } else if (name.startsWith(STATEMENT)) {
+                restoreStatement(name.substring(STATEMENT.length()), new ByteSource(value));
+            } else if (value.length > 0) {
+                throw SqlErrors.notSupported("this node cannot restore a session's " + name);
+            }
+        });
+    }
+
+    private void restoreSettings(ByteSource source) {
+        var wanted = new HashMap<String, String>();
+        while (source.remaining() > 0) {
+            wanted.put(source.text(), source.text());
+        }
+        context.block.start(SessionClock.micros());
+        context.settings.forgetSessionValues();
+        wanted.keySet().stream()
+                .sorted(Comparator.comparingInt(SET_LAST::indexOf))
+                .forEach(name -> context.settings.set(name, wanted.get(name), false));
+        if (!wanted.containsKey("role")) {
+            // SET SESSION AUTHORIZATION has replaced the user's default role.
+            context.identity.restoreRole(null, false);
+        }
+        context.commit();
+        settings = context.settings.sessionValues(false);
+    }
+
+    /// The statement is planned when it is used, and must then have the columns that the client
+    /// knows.
+    private void restoreStatement(String name, ByteSource source) {
+        context.statements.remove(name);
+        statements.remove(name);
+        if (source.remaining() == 0) {
+            return;
+        }
+        boolean isFromSql = source.flag();
+        var parsed = parse(source.text(), source.int32(), isFromSql);
+        var types = Stream.generate(source::int32).limit(source.count(Integer.BYTES)).toList();
+        var columns = source.flag() ? columns(source) : null;
+        var compiled = new CompiledStatement(parsed, types, null, types, columns, List.of(), null);
+        context.statements.add(name, compiled, isFromSql);
+        statements.put(name, context.statements.get(name));
+    }
+
+    private StatementSource parse(String text, int from, boolean isFromSql) {
+        for (var one : context.engine().parse(text, _ -> {})) {
+            if (!isFromSql) {
+                return one;
+            }
+            if (one.raw().from() == from && one.statement() instanceof PrepareStmt prepare) {
+                return new StatementSource(
+                        text, new RawStmt(prepare.query(), from, one.raw().to()));
+            }
+        }
+        if (isFromSql) {
+            throw SqlErrors.notSupported("a statement of PREPARE cannot be restored");
+        }
+        return CompiledStatement.EMPTY.source();
+    }
+
+    private List<ResultColumn> columns(ByteSource source) {
+        var catalog = context.node.currentCatalog(context.databaseOid);
+        var columns = new ArrayList<ResultColumn>();
+        while (source.remaining() > 0) {
+            var name = source.text();
+            var found = catalog.type(source.int32());
+            var type = found == null ? catalog.requireType(Oids.UNKNOWN) : found;
+            columns.add(
+                    new ResultColumn(
+                            name, type, source.int32(), source.int32(), source.int32(), 0));
+        }
+        return columns;
+    }
+}
