@@ -7,6 +7,10 @@ module dev.mainstay.client {
     requires static transitive org.jspecify;
 
     exports dev.mainstay.client;
+    exports dev.mainstay.client.jdbc;
+
+    provides java.sql.Driver with
+            dev.mainstay.client.jdbc.MainstayDriver;
 
     // Spring Boot creates the class that META-INF/spring.factories names.
     requires static spring.beans;

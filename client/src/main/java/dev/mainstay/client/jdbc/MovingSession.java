@@ -423,7 +423,7 @@ final class MovingSession {
             fail(
                     "40001",
                     "could not serialize access because a failover has interrupted the"
-                        + " transaction");
+                            + " transaction");
         }
     }
 

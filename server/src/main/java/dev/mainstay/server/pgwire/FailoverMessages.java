@@ -77,11 +77,11 @@ final class FailoverMessages {
     /// Sends what has changed in the session.
     void report() {
         state.report((name, value) -> send('V', join(List.of(bytes(name), value))));
-}
+    }
 
     void beforeReady() {
-mayHaveCommitted = false;
-report();
+        mayHaveCommitted = false;
+        report();
         if (nextNodeReport.hasPassed()) {
             reportNode();
         }
@@ -107,9 +107,10 @@ report();
 
     /// Tells the client if another node may not have the error that follows.
     void announce(SqlException error) {
-        boolean isOfNode = error.state() == SqlState.CANNOT_CONNECT_NOW
-                || error.state() == SqlState.TRANSACTION_RESOLUTION_UNKNOWN
-                || LockLoss.isError(error);
+        boolean isOfNode =
+                error.state() == SqlState.CANNOT_CONNECT_NOW
+                        || error.state() == SqlState.TRANSACTION_RESOLUTION_UNKNOWN
+                        || LockLoss.isError(error);
         if (isOfNode) {
             sendLoss("BROKEN");
         }
@@ -135,7 +136,7 @@ report();
 
     /// A receipt holds all that the client will miss if the node fails right after the commit.
     private byte[] receipt(@Nullable String tag) {
-mayHaveCommitted = true;
+        mayHaveCommitted = true;
         var unsent = out.unsent();
         var fields = new ArrayList<byte[]>();
         fields.add(bytes(Long.toString(out.position() - origin)));

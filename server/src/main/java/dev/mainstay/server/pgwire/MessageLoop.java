@@ -95,7 +95,7 @@ final class MessageLoop {
             return handleInput();
         } catch (SqlException e) {
             if (failover != null) {
-failover.announceEnd(e, port.isDraining(), isReady);
+                failover.announceEnd(e, port.isDraining(), isReady);
             }
             throw e;
         }
@@ -272,7 +272,11 @@ failover.announceEnd(e, port.isDraining(), isReady);
         }
         isSkipping = false;
         isReady = true;
-        client.ready(session);
+        client.writeReady(session);
+        // Our driver reads only after its last request, and a receipt can hold only unsent answers.
+        if (failover == null || !in.hasWholeMessage()) {
+            out.flush();
+        }
     }
 
     private void fail(int type, SqlException error) throws IOException {

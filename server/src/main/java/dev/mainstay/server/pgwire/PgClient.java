@@ -103,6 +103,11 @@ final class PgClient implements SessionClient {
 
     /// Sends ReadyForQuery, and what is due before it.
     void ready(Session session) throws IOException {
+        writeReady(session);
+        out.flush();
+    }
+
+    void writeReady(Session session) throws IOException {
         session.idle();
         if (session.state() == 'I') {
             deliver(session);
@@ -112,7 +117,6 @@ final class PgClient implements SessionClient {
         }
         reportSettings(session);
         out.begin('Z').put(session.state()).finish();
-        out.flush();
     }
 
     /// Writes the notifications that wait. As in PostgreSQL, a notification that the client's

@@ -1,16 +1,16 @@
 package dev.mainstay.server.pgwire;
 
-import java.net.Socket;
 import java.io.IOException;
-import java.util.function.IntPredicate;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.Set;
-import java.net.InetAddress;
-import java.util.concurrent.CountDownLatch;
+import java.util.function.IntPredicate;
 
 /// Forwards the connections of a loopback port to a node, and loses one at a chosen byte.
 final class CuttingProxy implements AutoCloseable {
@@ -44,27 +44,37 @@ final class CuttingProxy implements AutoCloseable {
             var server = new Socket(InetAddress.getLoopbackAddress(), target);
             var isProbe = new AtomicBoolean();
             var hasAnswer = new AtomicBoolean();
-            forward(client, server, requestBytes, count -> {
-                isProbe.set(count == 8);
-                roundTrips.addAndGet(hasAnswer.getAndSet(false) ? 1 : 0);
-                return !isProbe.get();
-            });
-            forward(server, client, answerBytes, _ -> {
-                hasAnswer.set(true);
-                return !isProbe.get();
-            });
+            forward(
+                    client,
+                    server,
+                    requestBytes,
+                    count -> {
+                        isProbe.set(count == 8);
+                        roundTrips.addAndGet(hasAnswer.getAndSet(false) ? 1 : 0);
+                        return !isProbe.get();
+                    });
+            forward(
+                    server,
+                    client,
+                    answerBytes,
+                    _ -> {
+                        hasAnswer.set(true);
+                        return !isProbe.get();
+                    });
         } catch (IOException _) {
             client.close();
         }
     }
 
     /// @param counts learns of each piece, and says whether the piece counts towards the cut
-    private void forward(Socket from, Socket to, AtomicLong left, IntPredicate counts) throws IOException {
+    private void forward(Socket from, Socket to, AtomicLong left, IntPredicate counts)
+            throws IOException {
         to.setTcpNoDelay(true);
         sockets.add(from);
         Thread.startVirtualThread(() -> {
             var buffer = new byte[1 << 16];
-            try (from; to) {
+            try (from;
+                    to) {
                 for (int count; (count = from.getInputStream().read(buffer)) > 0; ) {
                     running.await();
                     long passing = counts.test(count) ? left.getAndAdd(-count) : count;

@@ -1,31 +1,29 @@
 package dev.mainstay.server.pgwire;
 
-import org.junit.jupiter.api.Tag;
-import java.io.IOException;
-import org.junit.jupiter.api.AfterEach;
-import java.io.StringReader;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.postgresql.PGConnection;
-import dev.mainstay.support.FreePorts;
-import java.util.ArrayList;
-import java.sql.DriverManager;
-import java.util.Map;
-import java.sql.SQLException;
-import org.junit.jupiter.api.BeforeEach;
-import java.util.concurrent.FutureTask;
-import org.junit.jupiter.api.Test;
-import dev.mainstay.support.Await;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.List;
-
 import static dev.mainstay.server.pgwire.Clients.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.support.Await;
+import dev.mainstay.support.FreePorts;
+import java.io.IOException;
+import java.io.StringReader;
 import java.sql.Connection;
-import java.sql.Statement;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.FutureTask;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.PGConnection;
 
 /// The driver for `jdbc:mainstay:` URLs, when a connection is lost at a chosen moment.
 class FailoverDriverTest {
@@ -54,24 +52,33 @@ class FailoverDriverTest {
     }
 
     private static Connection connect(String hosts, String more) throws SQLException {
-        return DriverManager.getConnection("jdbc:mainstay://" + hosts + "/postgres?user=postgres&sslmode=disable&discoverMembers=false" + more);
+        return DriverManager.getConnection(
+                "jdbc:mainstay://"
+                        + hosts
+                        + "/postgres?user=postgres&sslmode=disable&discoverMembers=false"
+                        + more);
     }
 
     private static void assertFails(String state, ThrowingCallable call) {
-        assertThatThrownBy(call).isInstanceOfSatisfying(SQLException.class, e -> assertThat(e.getSQLState()).as(e.toString()).isEqualTo(state));
+        assertThatThrownBy(call)
+                .isInstanceOfSatisfying(
+                        SQLException.class,
+                        e -> assertThat(e.getSQLState()).as(e.toString()).isEqualTo(state));
     }
 
     /// Uses each kind of request, and leaves the table as it was if each took effect once.
     private static void work(Connection on) throws SQLException, IOException {
         try (var add = on.prepareStatement("UPDATE t SET n = n + ? WHERE id = 0");
-                var insert = on.prepareStatement("INSERT INTO t (n) VALUES (10)", new String[] {"id"});
+                var insert =
+                        on.prepareStatement("INSERT INTO t (n) VALUES (10)", new String[] {"id"});
                 var plain = on.createStatement()) {
             add.setInt(1, 1);
             assertThat(add.executeUpdate()).isOne();
             insert.executeUpdate();
             var keys = insert.getGeneratedKeys();
             keys.next();
-            assertThat(answer(on, "SELECT id FROM t WHERE id = lastval()")).isEqualTo(keys.getString(1));
+            assertThat(answer(on, "SELECT id FROM t WHERE id = lastval()"))
+                    .isEqualTo(keys.getString(1));
             var copy = on.unwrap(PGConnection.class).getCopyAPI();
             assertThat(copy.copyIn("COPY t (n) FROM STDIN", new StringReader("100\n"))).isOne();
             on.setAutoCommit(false);
@@ -112,20 +119,43 @@ class FailoverDriverTest {
 
     @Test
     void aConnectionThatIsLostAnywhere_isNotNoticed() throws SQLException, IOException {
-        cutEverywhere("", 29);
+        cutEverywhere("", 61);
+    }
+
+    /// pgjdbc then sends a RELEASE together with the COMMIT.
+    @Test
+    void aLostCommit_isRecovered_alsoBehindAnotherRequest() throws SQLException {
+        try (var on = connect(proxy.address(), "&autosave=always&cleanupSavepoints=true")) {
+            on.setAutoCommit(false);
+            answer(on, "UPDATE t SET n = n + 1");
+            answer(on, "UPDATE t SET n = n + 1");
+            proxy.answerBytes.set(0);
+            on.commit();
+            assertThat(answer(other, "SELECT n FROM t")).isEqualTo("2");
+        }
     }
 
     @Tag("long")
     @Tag("release")
     @ParameterizedTest
-    @ValueSource(strings = {"", "&preferQueryMode=simple", "&prepareThreshold=0", "&prepareThreshold=-1", "&autosave=always&cleanupSavepoints=true"})
-    void aConnectionThatIsLostAtAnyMessage_isNotNoticed(String more) throws SQLException, IOException {
-        cutEverywhere(more, 4);
+    @ValueSource(
+            strings = {
+                "",
+                "&preferQueryMode=simple",
+                "&prepareThreshold=0",
+                "&prepareThreshold=-1",
+                "&autosave=always&cleanupSavepoints=true"
+            })
+    void aConnectionThatIsLostAtAnyMessage_isNotNoticed(String more)
+            throws SQLException, IOException {
+        cutEverywhere(more, 5);
     }
 
     @Test
     void withoutAFault_thereIsNoFurtherRoundTrip() throws SQLException, IOException {
-        try (var plain = DriverManager.getConnection("jdbc:postgresql://" + proxy.address() + "/postgres?user=postgres")) {
+        try (var plain =
+                DriverManager.getConnection(
+                        "jdbc:postgresql://" + proxy.address() + "/postgres?user=postgres")) {
             var counts = new ArrayList<Integer>();
             for (var on : List.of(plain, session)) {
                 proxy.roundTrips.set(0);
@@ -167,7 +197,8 @@ class FailoverDriverTest {
         assertThat(answer(session, "COMMIT")).startsWith("40001");
 
         proxy.answerBytes.set(0);
-        assertThat(answer(session, "DO $$BEGIN UPDATE t SET n = n + 1; COMMIT; END$$")).startsWith("08007");
+        assertThat(answer(session, "DO $$BEGIN UPDATE t SET n = n + 1; COMMIT; END$$"))
+                .startsWith("08007");
         assertThat(answer(other, "SELECT n FROM t")).isEqualTo("2");
     }
 
@@ -223,13 +254,14 @@ class FailoverDriverTest {
 
     @Test
     void stateThatCannotMove_endsTheConnection_untilItIsGivenUp() throws Exception {
-        var undone = Map.of(
-                "SELECT pg_advisory_lock(1)", "SELECT pg_advisory_unlock(1)",
-                "BEGIN; SELECT pg_advisory_xact_lock(2)", "COMMIT",
-                "LISTEN news", "UNLISTEN news",
-                "CREATE TEMP TABLE mine ()", "DROP TABLE mine",
-                "CREATE FUNCTION pg_temp.f() RETURNS int RETURN 1", "DISCARD TEMP",
-                "DECLARE c CURSOR WITH HOLD FOR SELECT 1", "CLOSE c");
+        var undone =
+                Map.of(
+                        "SELECT pg_advisory_lock(1)", "SELECT pg_advisory_unlock(1)",
+                        "BEGIN; SELECT pg_advisory_xact_lock(2)", "COMMIT",
+                        "LISTEN news", "UNLISTEN news",
+                        "CREATE TEMP TABLE mine ()", "DROP TABLE mine",
+                        "CREATE FUNCTION pg_temp.f() RETURNS int RETURN 1", "DISCARD TEMP",
+                        "DECLARE c CURSOR WITH HOLD FOR SELECT 1", "CLOSE c");
         for (var state : undone.entrySet()) {
             try (var on = connect(proxy.address(), "")) {
                 answer(on, state.getKey());
@@ -262,13 +294,26 @@ class FailoverDriverTest {
         try (var slow = session.createStatement()) {
             proxy.cutAll();
             answer(session, "SELECT 1");
-            Thread.startVirtualThread(new FutureTask<>(() -> {
-                Await.value("the statement runs", () -> answer(other, "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'PgSleep'"), "1"::equals);
-                slow.cancel();
-                return true;
-            }));
+            Thread.startVirtualThread(
+                    new FutureTask<>(() -> {
+                        Await.value(
+                                "the statement runs",
+                                () ->
+                                        answer(
+                                                other,
+                                                "SELECT count(*) FROM pg_stat_activity WHERE"
+                                                        + " wait_event = 'PgSleep'"),
+                                "1"::equals);
+                        slow.cancel();
+                        return true;
+                    }));
             assertFails("57014", () -> slow.execute("SELECT pg_sleep(200)"));
-            assertFails("57P01", () -> slow.execute("SELECT pg_terminate_backend(pg_backend_pid()), pg_sleep(200)"));
+            assertFails(
+                    "57P01",
+                    () ->
+                            slow.execute(
+                                    "SELECT pg_terminate_backend(pg_backend_pid()),"
+                                            + " pg_sleep(200)"));
         }
         assertThat(session.isClosed()).isTrue();
     }
@@ -278,7 +323,9 @@ class FailoverDriverTest {
         try (var second = new CuttingProxy(server.port());
                 var on = connect(proxy.address() + "," + second.address(), "")) {
             var frozen = second.roundTrips.get() > 0 ? second : proxy;
-            var old = "SELECT count(*) FROM pg_stat_activity WHERE pid = " + answer(on, "SELECT pg_backend_pid()");
+            var old =
+                    "SELECT count(*) FROM pg_stat_activity WHERE pid = "
+                            + answer(on, "SELECT pg_backend_pid()");
             frozen.freeze();
 
             assertThat(answer(on, "UPDATE t SET n = n + 1 RETURNING n")).isEqualTo("1");
@@ -291,7 +338,12 @@ class FailoverDriverTest {
 
     @Test
     void badUrls_areRefusedWithTheCause() {
-        for (var more : List.of("failoverTimeout=0", "readFromFollowers=1", "readfromfollowers=true", "targetServerType=secondary")) {
+        for (var more :
+                List.of(
+                        "failoverTimeout=0",
+                        "readFromFollowers=1",
+                        "readfromfollowers=true",
+                        "targetServerType=secondary")) {
             assertFails("22023", () -> connect(proxy.address(), "&" + more));
         }
         assertFails("22023", () -> connect("", ""));

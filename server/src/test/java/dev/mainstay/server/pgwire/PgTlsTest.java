@@ -1,10 +1,9 @@
 package dev.mainstay.server.pgwire;
 
-import dev.mainstay.client.jdbc.MainstayDataSource;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.mainstay.client.jdbc.MainstayDataSource;
 import dev.mainstay.server.security.LoginThrottle;
 import dev.mainstay.server.security.OwnAuthority;
 import dev.mainstay.server.security.Tls;
@@ -86,8 +85,9 @@ class PgTlsTest {
 
     @Test
     void ourDriver_logsInAsPostgreSqlsDoes() throws SQLException {
-        var url = "jdbc:mainstay://127.0.0.1:%d/postgres?discoverMembers=false&channelBinding=require&sslmode=verify-full&sslrootcert=%s"
-                .formatted(far.port(), folder.resolve("tls/ca.crt"));
+        var url =
+                "jdbc:mainstay://127.0.0.1:%d/postgres?discoverMembers=false&channelBinding=require&sslmode=verify-full&sslrootcert=%s"
+                        .formatted(far.port(), folder.resolve("tls/ca.crt"));
         var source = new MainstayDataSource(url);
         try (var connection = source.getConnection("postgres", "open")) {
             assertThat(Clients.answer(connection, "select repeat('x', 100000)")).hasSize(100_000);

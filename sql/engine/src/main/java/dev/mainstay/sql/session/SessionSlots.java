@@ -264,7 +264,7 @@ public final class SessionSlots implements ReplicationSlots {
     }
 
     private boolean tryLock(String name, boolean waits) {
-context.attempt.beforeLastingEffect();
+        context.attempt.beforeLastingEffect();
         var deadline = Deadline.in(PATIENCE);
         while (true) {
             var lock = SlotLock.tryTake(transactions(), context.processId, name);
