@@ -22,7 +22,7 @@ class DocsTest {
     @TempDir Path folder;
 
     @ParameterizedTest
-    @ValueSource(strings = {"docs/reference/sdk.md", "client/DESIGN.md"})
+    @ValueSource(strings = {"docs/reference/sdk.md", "docs/reference/jdbc.md", "client/DESIGN.md"})
     void examples_compileAsTheyStand(String page) throws IOException, URISyntaxException {
         var examples = EXAMPLE.matcher(Files.readString(Path.of("..", page)));
         var source = new StringBuilder("import dev.mainstay.client.*;\n");
