@@ -12,6 +12,7 @@
     <module>sql</module>
     <module>client/proto</module>
     <module>client</module>
+    <module>client/junit</module>
     <module>server</module>
     <module>jepsen</module>
     <module>jepsen/simulator</module>
@@ -248,6 +249,12 @@
             <version>3.12.0</version>
             <configuration>
               <java>
+                <includes>
+                  <include>src/main/java/**/*.java</include>
+                  <include>src/test/java/**/*.java</include>
+                  <!-- client/example is no module of this build. -->
+                  <include>example/src/**/*.java</include>
+                </includes>
                 <googleJavaFormat><style>AOSP</style><reflowLongStrings>true</reflowLongStrings></googleJavaFormat>
               </java>
             </configuration>

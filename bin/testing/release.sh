@@ -1,12 +1,13 @@
 # The gate of a release: at most two hours on two cores, with fixed seeds and counts. Each part runs
 # the function release_NAME; NAME-X passes it the argument X.
-parts=(short simulation torture-{leases,five,tiny,crashes} kills cases rolling rehearsal)
+parts=(short simulation torture-{leases,five,tiny,crashes} kills example cases rolling rehearsal)
 
 # Prints the outside programs that a part needs. The gate skips nothing.
 release_tools() {
   echo git cc postgres
   case $1 in
     short) short_tools blackbox ;;
+    example) echo java17 ;;
     cases) echo etcd locales node chromium ;;
     rolling | rehearsal) echo curl objcopy ;;
   esac
@@ -62,6 +63,8 @@ release_torture() {
 }
 
 release_kills() { check bench/killloop sql --kills 20 --switchovers 5 --stops 5 --median-millis 1500 --seed 1; }
+
+release_example() { check jepsen/example; }
 
 # The generators with fixed seeds, what searches have found, and the core of the other long tests.
 release_cases() { long_junit release -Darchive.seed=1 -Darchive.restores=5 -Darchive.faults=3; }

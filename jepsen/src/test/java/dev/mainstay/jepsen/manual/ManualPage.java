@@ -1,6 +1,7 @@
 package dev.mainstay.jepsen.manual;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.regex.Pattern;
 ///   further lines it may print.
 /// - An `sh` block has a command on each line.
 /// - An `sql` block is run by `psql`, and must succeed.
+/// - A `java` block that quotes the test of `client/example` is skipped: the gate runs that test.
 /// - A block after `<!-- file: NAME -->` is saved as that file.
 /// - A block after `<!-- not run: REASON -->` is skipped.
 /// - A `java` block of `reference/sdk.md` is skipped: the SDK's `DocsTest` compiles it.
@@ -88,6 +90,9 @@ record ManualPage(String name, String text) {
     }
 
     private List<RunCommand> commands(String language, String content) {
+        if (language.equals("java") && isPartOfTheExample(content)) {
+            return List.of();
+        }
         return switch (language) {
             case "console" -> transcript(content);
             case "sh" -> transcript(content.replaceAll("(?m)^(?=.)", "\\$ "));
@@ -101,6 +106,17 @@ record ManualPage(String name, String text) {
                     throw new IllegalStateException(
                             name + " has a block that is neither run nor marked:\n" + content);
         };
+    }
+
+    private static boolean isPartOfTheExample(String code) {
+        var test =
+                CHECKOUT.resolve(
+                        "client/example/src/test/java/example/orders/OrderServiceTest.java");
+        try {
+            return Files.readAllLines(test).containsAll(code.lines().toList());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private List<RunCommand> transcript(String content) {

@@ -46,6 +46,12 @@ class BuildTest {
         assertThat(CHECKOUT.resolve("docs/reference/sdk.md"))
                 .content()
                 .contains("client:" + version);
+        assertThat(CHECKOUT.resolve("docs/test-an-application.md"))
+                .content()
+                .contains("client-junit:" + version);
+        assertThat(CHECKOUT.resolve("client/example/pom.xml"))
+                .content()
+                .contains("<mainstay.version>" + version);
         var release = version.substring(0, version.lastIndexOf('.'));
         for (var file : List.of("README.md", "docs/upgrade.md")) {
             assertThat(CHECKOUT.resolve(file))

@@ -1,0 +1,3 @@
+INSERT INTO stock
+VALUES ('apples', 40, 10000000), ('pears', 55, 10000000), ('plums', 25, 10000000), ('figs', 90, 10000000)
+ON CONFLICT DO NOTHING;
