@@ -48,9 +48,9 @@ release_short() {
 release_simulation() {
   check simulates_alike 1 61 100
   # Searches have found these: faults that hit one leader after another, lost packets, a slow network,
-  # and a checkpoint on a slow disk.
+  # a checkpoint on a slow disk, and a leader that applies slowly.
   local seed
-  for seed in 10124 30395 42229 43028; do check jepsen/simulate --seed $seed; done
+  for seed in 10124 30395 42229 43028 44096; do check jepsen/simulate --seed $seed; done
 }
 
 release_torture() {

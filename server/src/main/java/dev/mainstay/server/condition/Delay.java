@@ -10,7 +10,7 @@ enum Delay {
     LAG(2_000, 2_000),
     PAUSE(30, 50),
     /// A leader that applies slowly never lags, because its writers wait for it.
-    APPLY(100, 100),
+    APPLY(20, 100),
     NETWORK(100, 600);
 
     /// From this value on, health names the member.
@@ -41,7 +41,8 @@ enum Delay {
     }
 
     String describe(MemberId member, ConditionReport report) {
-        var seconds = String.format(Locale.ROOT, "%.1f s", of(report) / 1e3);
+        var seconds =
+                String.format(Locale.ROOT, of(report) < 50 ? "%.2f s" : "%.1f s", of(report) / 1e3);
         return member.name()
                 + switch (this) {
                     case SYNC -> " needs " + seconds + " to sync its disk";

@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Decides when this member gives its leadership to a member that is clearly better. For one
@@ -83,16 +84,15 @@ final class HandoverPolicy {
         return new Handover(successor, reason.get());
     }
 
-    /// The nearer the syncs come to a serious delay, the shorter is the wait. Writers thus get
-    /// about the same number of slow syncs before the handover.
+    /// The nearer a step of each commit comes to a serious delay, the shorter is the wait. Writers
+    /// thus get about the same number of slow commits before the handover.
     private Duration prolonged(Duration wait, Survey survey) {
-        long serious = Delay.SYNC.serious;
-        long millis =
-                survey.isWorse(self, Delay.SYNC, Delay.SYNC.noticeable)
-                        ? survey.of(self).getSyncMillis()
-                        : 0;
-        return wait.multipliedBy(serious)
-                .dividedBy(Math.clamp(millis, serious / MILD_FACTOR, serious));
+        long percent =
+                Stream.of(Delay.SYNC, Delay.APPLY)
+                        .filter(delay -> survey.isWorse(self, delay, delay.noticeable))
+                        .mapToLong(delay -> 100 * delay.of(survey.of(self)) / delay.serious)
+                        .sum();
+        return wait.multipliedBy(100).dividedBy(Math.clamp(percent, 100 / MILD_FACTOR, 100));
     }
 
     private void forget(boolean leads, Duration elapsed) {

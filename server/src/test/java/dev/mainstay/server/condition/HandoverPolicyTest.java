@@ -64,6 +64,16 @@ class HandoverPolicyTest {
     }
 
     @Test
+    void aLeaderThatAppliesSlowly_handsOver_unlessTheEntriesAreLarge() {
+        reports.of(N0).setEntryMillis(60);
+        reports.of(N1).setEntryMillis(18);
+        assertThat(successorsIn(100)).isEmpty();
+
+        reports.of(N1).setEntryMillis(1);
+        assertThat(successorsIn(4)).hasSize(1);
+    }
+
+    @Test
     void aLeader_stays_ifCommitsWouldStillWaitForASlowDisk() {
         reports.of(N0).setSyncMillis(1_500);
         reports.of(N1).setSyncMillis(600);
