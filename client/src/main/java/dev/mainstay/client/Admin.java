@@ -272,9 +272,9 @@ public final class Admin {
                         var failure = Exceptions.of(fault);
                         // An earlier attempt compacted, and its response was lost.
                         if (failure instanceof CompactedException && fault.maybeExecuted()) {
-                            complete(calls.cluster().revisions().newest());
+                            deliver(calls.cluster().revisions().newest());
                         } else {
-                            completeExceptionally(failure);
+                            reject(failure);
                         }
                     }
                 });

@@ -4,16 +4,15 @@ import dev.mainstay.client.internal.CallFailure;
 import dev.mainstay.client.internal.NodeConnection;
 import dev.mainstay.client.internal.Receiver;
 import dev.mainstay.client.internal.UnaryCall;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/// The future of a call in progress. The event loop completes it, and cancelling it ends the call.
+/// The future of a call in progress. Cancelling it ends the call.
 ///
 /// @param <A> the protobuf response
 /// @param <R> the result that the application gets
-abstract class CallFuture<A, R> extends CompletableFuture<R> implements Receiver<A> {
+abstract class CallFuture<A, R> extends ResultFuture<R> implements Receiver<A> {
 
     // Set by the thread that starts the call, read by the one that cancels.
     private volatile @Nullable UnaryCall<?, ?> call;
@@ -22,15 +21,6 @@ abstract class CallFuture<A, R> extends CompletableFuture<R> implements Receiver
 
     MainstayException convert(CallFailure fault) {
         return Exceptions.of(fault);
-    }
-
-    /// Disposes of a result that arrived after the caller had given up.
-    void discard(R result) {}
-
-    void deliver(R result) {
-        if (!complete(result)) {
-            discard(result);
-        }
     }
 
     final void attach(UnaryCall<?, ?> started) {
@@ -45,13 +35,13 @@ abstract class CallFuture<A, R> extends CompletableFuture<R> implements Receiver
         try {
             deliver(convert(answer, from));
         } catch (MainstayException e) {
-            completeExceptionally(e);
+            reject(e);
         }
     }
 
     @Override
     public void failed(CallFailure fault) {
-        completeExceptionally(convert(fault));
+        reject(convert(fault));
     }
 
     @Override
@@ -68,7 +58,7 @@ abstract class CallFuture<A, R> extends CompletableFuture<R> implements Receiver
     static <T> T await(CompletionStage<T> stage) throws InterruptedException {
         var future = stage.toCompletableFuture();
         try {
-            return future.get();
+            return future instanceof ResultFuture<T> ours ? ours.getOrCancel() : future.get();
         } catch (InterruptedException e) {
             future.cancel(true);
             throw e;

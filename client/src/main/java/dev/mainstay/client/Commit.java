@@ -3,15 +3,17 @@ package dev.mainstay.client;
 import dev.mainstay.client.internal.CallFailure;
 import dev.mainstay.client.internal.NodeConnection;
 import dev.mainstay.client.internal.Receiver;
+import dev.mainstay.client.internal.RpcMethod;
 import dev.mainstay.client.internal.RpcMethods;
 import dev.mainstay.client.proto.CommitRequest;
 import dev.mainstay.client.proto.CommitResponse;
-import dev.mainstay.client.proto.RangeRequest;
-import dev.mainstay.client.proto.ReadMode;
-import dev.mainstay.client.proto.ReadRequest;
-import dev.mainstay.client.proto.ReadResponse;
+import dev.mainstay.client.proto.ResponseHeader;
+import dev.mainstay.client.proto.StatusRequest;
+import dev.mainstay.client.proto.StatusResponse;
 import dev.mainstay.client.proto.TxnRequest;
+import dev.mainstay.client.proto.TxnResponse;
 import java.util.Locale;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// One write under one transaction id, from the first attempt to the response.
@@ -24,13 +26,6 @@ abstract class Commit<R> extends CallFuture<CommitResponse, R> {
     /// The largest message that any node accepts: `kv.request_bytes` is at most 10 MiB, plus half a
     /// MiB of overhead. A node with a lower setting rejects the request itself.
     private static final int REQUEST_BYTES_MAX = 10_752 << 10;
-
-    private static final RangeRequest ANY_KEY =
-            RangeRequest.newBuilder()
-                    .setKey(KeyRange.all().from().wire())
-                    .setLimit(1)
-                    .setKeysOnly(true)
-                    .build();
 
     private final CallContext calls;
     private final TxnRequest txn;
@@ -58,8 +53,11 @@ abstract class Commit<R> extends CallFuture<CommitResponse, R> {
         if (isIdChosen || calls.cluster().revisions().isCurrent()) {
             send();
         } else {
-            // A local read works without a leader.
-            readRevision(ReadMode.LOCAL);
+            // A node reports its status without a leader.
+            readRevision(
+                    RpcMethods.STATUS,
+                    StatusRequest.getDefaultInstance(),
+                    StatusResponse::getHeader);
         }
         return this;
     }
@@ -90,38 +88,31 @@ abstract class Commit<R> extends CallFuture<CommitResponse, R> {
         attach(calls.cluster().start(RpcMethods.COMMIT, request, deadline, calls.pin(), this));
     }
 
-    /// Reads the current revision, then sends the write.
-    private void readRevision(ReadMode mode) {
-        var request = ReadRequest.newBuilder().setMode(mode).setRange(ANY_KEY).build();
-        attach(
-                calls.cluster()
-                        .start(
-                                RpcMethods.READ,
-                                request,
-                                deadline,
-                                calls.pin(),
-                                new RevisionReceiver()));
-    }
+    /// Reads the current revision, then sends the write. The request must name no key, because the
+    /// user may have the right to read none.
+    private <Q, A> void readRevision(
+            RpcMethod<Q, A> method, Q request, Function<A, ResponseHeader> header) {
+        var receiver =
+                new Receiver<A>() {
+                    @Override
+                    public void answered(A answer, NodeConnection from) {
+                        calls.observeRevision(header.apply(answer).getRevision());
+                        send();
+                    }
 
-    private final class RevisionReceiver implements Receiver<ReadResponse> {
-
-        @Override
-        public void answered(ReadResponse answer, NodeConnection from) {
-            calls.observeRevision(answer.getRange().getHeader().getRevision());
-            send();
-        }
-
-        @Override
-        public void failed(CallFailure fault) {
-            completeExceptionally(Exceptions.of(fault.ofRead()));
-        }
+                    @Override
+                    public void failed(CallFailure fault) {
+                        reject(Exceptions.of(fault.ofRead()));
+                    }
+                };
+        attach(calls.cluster().start(method, request, deadline, calls.pin(), receiver));
     }
 
     private void fail(MainstayException why, TransactionId sentAs) {
         if (isIdChosen) {
             calls.endCall(sentAs, why.isMaybeCommitted());
         }
-        completeExceptionally(why);
+        reject(why);
     }
 
     private TransactionId sentAs() {
@@ -148,7 +139,7 @@ abstract class Commit<R> extends CallFuture<CommitResponse, R> {
         if (!Exceptions.isExpired(fault)) {
             fail(Exceptions.of(isRepetition ? fault.inDoubt() : fault, sentAs), sentAs);
         } else if (isIdChosen || fault.maybeExecuted()) {
-            completeExceptionally(
+            reject(
                     new OutcomeUnknownException(
                             "outcome of transaction " + sentAs + " forgotten",
                             sentAs,
@@ -158,7 +149,10 @@ abstract class Commit<R> extends CallFuture<CommitResponse, R> {
             // The read is strict because a partitioned node would return the same old revision.
             id = null;
             calls.cluster().revisions().forget();
-            readRevision(ReadMode.STRICT);
+            readRevision(
+                    RpcMethods.READ_ONLY_TXN,
+                    TxnRequest.getDefaultInstance(),
+                    TxnResponse::getHeader);
         }
     }
 }

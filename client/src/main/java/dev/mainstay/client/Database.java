@@ -2,10 +2,8 @@ package dev.mainstay.client;
 
 import dev.mainstay.client.internal.ClusterConnection;
 import dev.mainstay.client.internal.NodeConnection;
-import dev.mainstay.client.internal.Threads;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -89,28 +87,8 @@ public final class Database implements KeyValueStore, AutoCloseable {
     /// The asynchronous form of [#lock]. It waits on its own thread, which is virtual from Java 21
     /// on. Completing or cancelling the stage abandons the wait, and the caller gets no lock.
     public CompletionStage<Optional<Lock>> lockAsync(String name, Lease lease, Duration patience) {
-        var result = new CompletableFuture<Optional<Lock>>();
-        var waiter =
-                Threads.unstarted(
-                        "mainstay-lock",
-                        () -> {
-                            try {
-                                var lock = lock(name, lease, patience);
-                                if (!result.complete(lock)) {
-                                    lock.ifPresent(Lock::close);
-                                }
-                            } catch (RuntimeException | InterruptedException e) {
-                                result.completeExceptionally(e);
-                            }
-                        });
-        var unused =
-                result.whenComplete((ignored, alsoIgnored) -> {
-                    if (!waiter.equals(Thread.currentThread())) {
-                        waiter.interrupt();
-                    }
-                });
-        waiter.start();
-        return result;
+        return ResultFuture.of(
+                () -> lock(name, lease, patience), late -> late.ifPresent(Lock::close));
     }
 
     public Admin admin() {
@@ -120,8 +98,7 @@ public final class Database implements KeyValueStore, AutoCloseable {
     /// Creates an id for [Transaction#withId]. Use it within a few minutes.
     public TransactionId newTransactionId() throws InterruptedException {
         if (!calls.cluster().revisions().isCurrent()) {
-            var unused =
-                    getAll(KeyRange.all(), RangeOptions.DEFAULT.mode(ReadMode.local()).limit(1));
+            calls.observeRevision(admin().status().revision());
         }
         return calls.newIdForCaller();
     }

@@ -9,8 +9,8 @@ import java.util.concurrent.CompletionStage;
 ///
 /// A blocking call throws a [MainstayException] if it fails. If its thread is interrupted, it is
 /// cancelled and throws `InterruptedException`; a write may then still be executed. The stage of an
-/// asynchronous call fails with the same `MainstayException`. Stages complete on the client's event
-/// loop, which must not be blocked.
+/// asynchronous call fails with the same `MainstayException`. Each stage completes on a thread of
+/// its own, so its callbacks may block.
 public interface KeyValueStore {
 
     /// Reads a range.

@@ -85,7 +85,7 @@ public final class Leases {
         public void failed(CallFailure fault) {
             var failure = Exceptions.of(fault);
             if (!(failure instanceof LeaseExistsException)) {
-                completeExceptionally(failure);
+                reject(failure);
             } else if (fault.maybeExecuted()) {
                 // An earlier attempt granted the lease, and its response was lost.
                 deliver(lease(seconds));
@@ -167,9 +167,9 @@ public final class Leases {
                         var failure = Exceptions.of(fault);
                         // An earlier attempt revoked the lease, and its response was lost.
                         if (failure instanceof LeaseNotFoundException && fault.maybeExecuted()) {
-                            complete(calls.cluster().revisions().newest());
+                            deliver(calls.cluster().revisions().newest());
                         } else {
-                            completeExceptionally(failure);
+                            reject(failure);
                         }
                     }
                 });

@@ -25,7 +25,13 @@ public final class Watch implements AutoCloseable {
 
     private final ResumingWatch stream;
     private final CallContext calls;
-    private final CompletableFuture<Watch> ready = new CompletableFuture<>();
+    private final ResultFuture<Watch> ready =
+            new ResultFuture<>() {
+                @Override
+                void discard(Watch late) {
+                    late.close();
+                }
+            };
 
     /// Guards all fields below.
     private final ReentrantLock lock = new ReentrantLock();
@@ -61,11 +67,8 @@ public final class Watch implements AutoCloseable {
     }
 
     private void giveUp() {
-        if (!ready.isDone()) {
+        if (ready.reject(new UnavailableException("no node watches in time", false, null))) {
             stream.cancel();
-            var unused =
-                    ready.completeExceptionally(
-                            new UnavailableException("no node watches in time", false, null));
         }
     }
 
@@ -80,9 +83,7 @@ public final class Watch implements AutoCloseable {
             } finally {
                 lock.unlock();
             }
-            if (!ready.complete(Watch.this)) {
-                close();
-            }
+            ready.deliver(Watch.this);
         }
 
         @Override
@@ -138,7 +139,7 @@ public final class Watch implements AutoCloseable {
             } finally {
                 lock.unlock();
             }
-            var unused = ready.completeExceptionally(why);
+            ready.reject(why);
         }
     }
 

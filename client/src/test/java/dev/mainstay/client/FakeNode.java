@@ -3,6 +3,7 @@ package dev.mainstay.client;
 import dev.mainstay.client.proto.AdminGrpc;
 import dev.mainstay.client.proto.CommitRequest;
 import dev.mainstay.client.proto.CommitResponse;
+import dev.mainstay.client.proto.KVGrpc;
 import dev.mainstay.client.proto.LeaseGrantRequest;
 import dev.mainstay.client.proto.LeaseGrantResponse;
 import dev.mainstay.client.proto.LeaseGrpc;
@@ -12,6 +13,7 @@ import dev.mainstay.client.proto.LeaseRevokeRequest;
 import dev.mainstay.client.proto.LeaseRevokeResponse;
 import dev.mainstay.client.proto.LeaseTimeToLiveRequest;
 import dev.mainstay.client.proto.LeaseTimeToLiveResponse;
+import dev.mainstay.client.proto.MaintenanceGrpc;
 import dev.mainstay.client.proto.MemberStatus;
 import dev.mainstay.client.proto.MembersRequest;
 import dev.mainstay.client.proto.MembersResponse;
@@ -20,16 +22,23 @@ import dev.mainstay.client.proto.OutcomeResponse;
 import dev.mainstay.client.proto.ReadMode;
 import dev.mainstay.client.proto.ReadRequest;
 import dev.mainstay.client.proto.ReadResponse;
+import dev.mainstay.client.proto.ResponseHeader;
+import dev.mainstay.client.proto.StatusRequest;
+import dev.mainstay.client.proto.StatusResponse;
 import dev.mainstay.client.proto.StoreGrpc;
 import dev.mainstay.client.proto.TransferRequest;
 import dev.mainstay.client.proto.TransferResponse;
+import dev.mainstay.client.proto.TxnRequest;
+import dev.mainstay.client.proto.TxnResponse;
 import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.inprocess.InProcessServerBuilder;
+import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -40,6 +49,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -72,12 +82,15 @@ final class FakeNode {
     private volatile Duration membersAfter = Duration.ZERO;
     private volatile long clusterId = 7;
     private volatile boolean wasNamed;
+    private volatile boolean isFrozen;
     private volatile @Nullable Server server;
 
     final List<CommitRequest> commits = new CopyOnWriteArrayList<>();
     final List<ReadRequest> reads = new CopyOnWriteArrayList<>();
     final List<Long> renewals = new CopyOnWriteArrayList<>();
     final List<Long> revocations = new CopyOnWriteArrayList<>();
+    final AtomicInteger strictRevisionReads = new AtomicInteger();
+    final AtomicInteger probes = new AtomicInteger();
     final FakeWatches watches;
 
     FakeNode(FakeCluster cluster, String serverName, String address) {
@@ -96,6 +109,9 @@ final class FakeNode {
                             .addService(new Store())
                             .addService(new Admin())
                             .addService(new Lease())
+                            .addService(new Maintenance(cluster::header))
+                            .addService(new Kv())
+                            .addService(health())
                             .addService(watches)
                             .intercept(new SameCluster())
                             .build()
@@ -139,8 +155,15 @@ final class FakeNode {
         return wasNamed;
     }
 
+    /// Makes the node ignore all new calls and send no events, or ends that state.
+    void setFrozen(boolean frozen) {
+        isFrozen = frozen;
+    }
+
     void feed() {
-        watches.feed();
+        if (!isFrozen) {
+            watches.feed();
+        }
     }
 
     private Fate next() {
@@ -194,6 +217,9 @@ final class FakeNode {
         @Override
         public <Q, A> ServerCall.Listener<Q> interceptCall(
                 ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+            if (isFrozen) {
+                return new ServerCall.Listener<>() {};
+            }
             var meant = headers.get(CLUSTER);
             wasNamed |= meant != null;
             if (meant == null || meant.equals(Long.toString(clusterId))) {
@@ -204,6 +230,45 @@ final class FakeNode {
                             "this node belongs to another cluster: 8, not 7"),
                     new Metadata());
             return new ServerCall.Listener<>() {};
+        }
+    }
+
+    private ServerServiceDefinition health() {
+        var check =
+                AdminGrpc.getMembersMethod().toBuilder()
+                        .setFullMethodName("grpc.health.v1.Health/Check")
+                        .build();
+        return ServerServiceDefinition.builder("grpc.health.v1.Health")
+                .addMethod(
+                        check,
+                        ServerCalls.asyncUnaryCall((request, to) -> {
+                            probes.incrementAndGet();
+                            meet(Fate.SERVE, to, MembersResponse::getDefaultInstance);
+                        }))
+                .build();
+    }
+
+    static final class Maintenance extends MaintenanceGrpc.MaintenanceImplBase {
+
+        private final Supplier<ResponseHeader> header;
+
+        Maintenance(Supplier<ResponseHeader> header) {
+            this.header = header;
+        }
+
+        @Override
+        public void status(StatusRequest request, StreamObserver<StatusResponse> to) {
+            to.onNext(StatusResponse.newBuilder().setHeader(header.get()).build());
+            to.onCompleted();
+        }
+    }
+
+    private final class Kv extends KVGrpc.KVImplBase {
+
+        @Override
+        public void txn(TxnRequest request, StreamObserver<TxnResponse> to) {
+            strictRevisionReads.incrementAndGet();
+            meet(next(), to, () -> TxnResponse.newBuilder().setHeader(cluster.header()).build());
         }
     }
 

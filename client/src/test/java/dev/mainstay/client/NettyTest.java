@@ -68,6 +68,7 @@ class NettyTest {
         return NettyServerBuilder.forAddress(new InetSocketAddress("localhost", port))
                 .directExecutor()
                 .addService(new Silent())
+                .addService(new FakeNode.Maintenance(() -> HEADER))
                 .build()
                 .start();
     }

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import dev.mainstay.client.FakeNode.Fate;
 import dev.mainstay.client.internal.Threads;
 import dev.mainstay.client.proto.CommitRequest;
-import dev.mainstay.client.proto.ReadMode;
 import dev.mainstay.support.Await;
 import java.time.Duration;
 import java.util.List;
@@ -251,7 +250,9 @@ class WritesTest {
         assertThat(commits().stream().map(CommitRequest::getId).distinct()).hasSize(2);
         // The read must be strict, because a node that is cut off would return the same old
         // revision again.
-        assertThat(cluster.node(FakeCluster.A).lastRead().getMode()).isEqualTo(ReadMode.STRICT);
+        assertThat(cluster.node(FakeCluster.A).strictRevisionReads).hasValue(1);
+        // The user may have no right to read any key.
+        cluster.eachNode(node -> assertThat(node.reads).isEmpty());
     }
 
     @Test

@@ -16,7 +16,10 @@ import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +45,10 @@ public final class Authentication implements ClientInterceptor {
     private boolean isKnown;
     private String token = "";
     private long since;
-    private List<CallCredentials.MetadataApplier> waiting = new ArrayList<>();
+
+    /// The calls that wait for a login. Each channel has its own login, so that a frozen node does
+    /// not hold up the calls to other nodes.
+    private final Map<Channel, List<CallCredentials.MetadataApplier>> waiting = new HashMap<>();
 
     public Authentication(String user, String password) {
         request = AuthenticateRequest.newBuilder().setName(user).setPassword(password).build();
@@ -51,6 +57,9 @@ public final class Authentication implements ClientInterceptor {
     @Override
     public <Q, A> ClientCall<Q, A> interceptCall(
             MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+        if (method.equals(GrpcLiveness.PROBE)) {
+            return next.newCall(method, options);
+        }
         var signed = options.withCallCredentials(new TokenCredentials(next));
         return new SimpleForwardingClientCall<>(next.newCall(method, signed)) {
 
@@ -102,8 +111,8 @@ public final class Authentication implements ClientInterceptor {
                 if (isKnown && System.nanoTime() - since < TOKEN_NANOS) {
                     known = token;
                 } else {
-                    isFirst = waiting.isEmpty();
-                    waiting.add(applier);
+                    isFirst = !waiting.containsKey(channel);
+                    waiting.computeIfAbsent(channel, first -> new ArrayList<>()).add(applier);
                 }
             }
             if (known != null) {
@@ -141,17 +150,23 @@ public final class Authentication implements ClientInterceptor {
                         var status = Status.fromThrowable(error);
                         var text = String.valueOf(status.getDescription());
                         if (text.endsWith("authentication is not enabled")) {
-                            end("", Status.OK);
+                            end(channel, "", Status.OK);
                         } else if (text.contains("authentication failed")) {
-                            end(null, Status.UNAUTHENTICATED.withDescription(text));
+                            end(channel, null, Status.UNAUTHENTICATED.withDescription(text));
                         } else {
-                            end(null, Status.UNAVAILABLE.withDescription("sign-on: " + text));
+                            end(
+                                    channel,
+                                    null,
+                                    Status.UNAVAILABLE.withDescription("sign-on: " + text));
                         }
                     }
 
                     @Override
                     public void onCompleted() {
-                        end(given, Status.UNAVAILABLE.withDescription("sign-on: no answer"));
+                        end(
+                                channel,
+                                given,
+                                Status.UNAVAILABLE.withDescription("sign-on: no answer"));
                     }
                 });
     }
@@ -159,7 +174,7 @@ public final class Authentication implements ClientInterceptor {
     /// Completes the calls that wait for the login.
     ///
     /// @param given the token, or null if the login failed with `status`
-    private void end(@Nullable String given, Status status) {
+    private void end(Channel channel, @Nullable String given, Status status) {
         List<CallCredentials.MetadataApplier> all;
         synchronized (this) {
             if (given != null) {
@@ -167,8 +182,7 @@ public final class Authentication implements ClientInterceptor {
                 token = given;
                 since = System.nanoTime();
             }
-            all = waiting;
-            waiting = new ArrayList<>();
+            all = Objects.requireNonNull(waiting.remove(channel));
         }
         for (var one : all) {
             if (given == null) {

@@ -1,23 +1,35 @@
 package dev.mainstay.client.internal;
 
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.InetSocketAddress;
+import java.net.NoRouteToHostException;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
-/// Knows whether a node's port answers. All clients in a process share this knowledge. Thread-safe.
+/// Knows whether a node's SQL port answers. All clients in a process share this knowledge.
+/// Thread-safe.
 ///
 /// A client that waits cannot tell a slow statement from a frozen node. So it calls [#probe] while
 /// it waits, and leaves the node when [#isSilent] says so. Nothing is probed while nobody waits.
+///
+/// A port is silent when two overlapping probes stay unanswered. The wait is counted in ticks, so a
+/// pause of this process counts as one tick however long it lasts. Silence of the node's other port
+/// ([GrpcLiveness]) shortens the wait, but proves nothing, because a firewall may block one port.
 public final class Liveness {
 
     /// How often a waiting client calls [#probe].
     public static final int PROBE_MILLIS = 250;
 
-    private static final int SILENT_MILLIS = 1_500;
+    static final int SILENT_TICKS = 6;
+
+    private static final int SILENT_TICKS_OF_SECOND_PORT = 2;
+    private static final int SILENT_MILLIS = SILENT_TICKS * PROBE_MILLIS;
     private static final int GSS_ENCRYPTION_REQUEST = 80_877_104;
     private static final ConcurrentHashMap<String, Liveness> PORTS = new ConcurrentHashMap<>();
 
@@ -32,6 +44,10 @@ public final class Liveness {
     private State state = State.UNKNOWN;
     private long learnedNanos = System.nanoTime();
     private boolean isProbing;
+    private long grpcSilentUntil = System.nanoTime();
+
+    // Written by probes. The name of a host that has vanished may no longer resolve.
+    private volatile @Nullable InetSocketAddress lastResolved;
 
     private Liveness(String address) {
         this.address = address;
@@ -46,7 +62,7 @@ public final class Liveness {
     public synchronized void probe() {
         if (!isProbing && (state == State.UNKNOWN || ageMillis() >= PROBE_MILLIS / 2)) {
             isProbing = true;
-            Threads.unstarted("mainstay-probe", () -> learn(ask())).start();
+            Threads.start("mainstay-probe", this::awaitAnswer);
         }
     }
 
@@ -61,6 +77,32 @@ public final class Liveness {
         return recent() == State.SILENT;
     }
 
+    /// Returns true if new connections should avoid the node, and then probes whether it is back.
+    public synchronized boolean isSuspect() {
+        boolean hasJustAnswered = state == State.ANSWERING && ageMillis() < SILENT_MILLIS;
+        boolean isSuspect = state == State.SILENT || (isGrpcSilent() && !hasJustAnswered);
+        if (isSuspect) {
+            probe();
+        }
+        return isSuspect;
+    }
+
+    synchronized void noteSilentGrpcPort() {
+        grpcSilentUntil = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(4L * SILENT_MILLIS);
+    }
+
+    private synchronized boolean isGrpcSilent() {
+        return grpcSilentUntil - System.nanoTime() > 0;
+    }
+
+    static boolean isProbeDue(int unansweredTicks) {
+        return unansweredTicks == 0 || unansweredTicks == SILENT_TICKS / 2;
+    }
+
+    static boolean provesSilence(int unansweredTicks, boolean isOtherPortSilent) {
+        return unansweredTicks >= (isOtherPortSilent ? SILENT_TICKS_OF_SECOND_PORT : SILENT_TICKS);
+    }
+
     private synchronized State recent() {
         return ageMillis() < 2 * SILENT_MILLIS ? state : State.UNKNOWN;
     }
@@ -72,23 +114,64 @@ public final class Liveness {
     private synchronized void learn(State seen) {
         state = seen;
         learnedNanos = System.nanoTime();
+    }
+
+    private void awaitAnswer() {
+        var answered = new CountDownLatch(1);
+        try {
+            for (int ticks = 0; !provesSilence(ticks, isGrpcSilent()); ticks++) {
+                if (isProbeDue(ticks)) {
+                    Threads.start("mainstay-probe", () -> report(ask(), answered));
+                }
+                if (answered.await(PROBE_MILLIS, TimeUnit.MILLISECONDS)) {
+                    return;
+                }
+            }
+        } catch (InterruptedException e) {
+            report(State.UNKNOWN, answered);
+        } finally {
+            endProbing(answered);
+        }
+    }
+
+    /// Records an answer, even a late one. Only the count of ticks decides on silence.
+    private synchronized void report(State seen, CountDownLatch answered) {
+        if (seen != State.SILENT) {
+            learn(seen);
+            answered.countDown();
+        }
+    }
+
+    private synchronized void endProbing(CountDownLatch answered) {
         isProbing = false;
+        if (answered.getCount() > 0) {
+            learn(State.SILENT);
+        }
     }
 
     /// Sends the one request that a node answers without a login or a TLS handshake.
     private State ask() {
-        int colon = address.lastIndexOf(':');
-        int port = Integer.parseInt(address.substring(colon + 1));
         try (var socket = new Socket()) {
-            socket.connect(new InetSocketAddress(address.substring(0, colon), port), SILENT_MILLIS);
-            socket.setSoTimeout(SILENT_MILLIS);
+            socket.connect(resolve(), 2 * SILENT_MILLIS);
+            socket.setSoTimeout(2 * SILENT_MILLIS);
             var request = ByteBuffer.allocate(8).putInt(8).putInt(GSS_ENCRYPTION_REQUEST);
             socket.getOutputStream().write(request.array());
             return socket.getInputStream().read() < 0 ? State.REFUSING : State.ANSWERING;
-        } catch (ConnectException e) {
-            return State.REFUSING;
-        } catch (IOException e) {
+        } catch (SocketTimeoutException | NoRouteToHostException e) {
             return State.SILENT;
+        } catch (IOException e) {
+            // A reset, or a lack of sockets in this process, says nothing about open connections.
+            return State.REFUSING;
         }
+    }
+
+    private InetSocketAddress resolve() {
+        int colon = address.lastIndexOf(':');
+        int port = Integer.parseInt(address.substring(colon + 1));
+        var found = new InetSocketAddress(address.substring(0, colon), port);
+        if (!found.isUnresolved()) {
+            lastResolved = found;
+        }
+        return Objects.requireNonNullElse(lastResolved, found);
     }
 }

@@ -19,6 +19,7 @@ public final class NodeConnection {
 
     private final String address;
     private final Transport transport;
+    private final GrpcLiveness liveness;
 
     /// Guards the creation of channels, and `isClosed`.
     private final Object channelLock = new Object();
@@ -35,9 +36,10 @@ public final class NodeConnection {
     private volatile int failures;
     private volatile long notBefore;
 
-    NodeConnection(String address, Transport transport) {
+    NodeConnection(String address, ClusterConnection cluster) {
         this.address = address;
-        this.transport = transport;
+        this.transport = cluster.transport();
+        this.liveness = new GrpcLiveness(cluster, this);
     }
 
     /// `host:port`.
@@ -95,8 +97,21 @@ public final class NodeConnection {
         return link.channel;
     }
 
+    /// Runs `listener` once, on the event loop, if the node stops answering for about two seconds,
+    /// as it does when it is frozen or cut off. The node is probed as long as it has listeners.
+    ///
+    /// @return removes the listener; run it when the call or the stream ends
+    public Runnable whenSilent(Runnable listener) {
+        liveness.add(listener);
+        return () -> liveness.remove(listener);
+    }
+
+    GrpcLiveness liveness() {
+        return liveness;
+    }
+
     boolean isUsable(long now) {
-        return failures == 0 || notBefore - now <= 0;
+        return !liveness.isSuspect(now) && (failures == 0 || notBefore - now <= 0);
     }
 
     /// Returns the end of the node's backoff. If all nodes have failed, the earliest is tried
@@ -106,6 +121,7 @@ public final class NodeConnection {
     }
 
     public void succeeded() {
+        liveness.heard();
         if (failures != 0) {
             failures = 0;
         }

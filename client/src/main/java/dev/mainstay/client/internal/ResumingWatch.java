@@ -150,11 +150,20 @@ public final class ResumingWatch {
 
         private final NodeConnection node;
         private final ClientCall<WatchRequest, WatchResponse> call;
+        private final Runnable stopProbing;
         private boolean isStreamCreated;
 
         WatchStream(NodeConnection node) {
             this.node = node;
             call = node.streams().newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
+            stopProbing = pin == null ? node.whenSilent(this::leave) : () -> {};
+        }
+
+        private void leave() {
+            synchronized (lock) {
+                isStreamCreated = false;
+                call.cancel("the node does not answer", null);
+            }
         }
 
         void open(long start, int answers) {
@@ -174,6 +183,7 @@ public final class ResumingWatch {
 
         @Override
         public void onMessage(WatchResponse answer) {
+            node.liveness().heard();
             synchronized (lock) {
                 if (isOver || stream != this) {
                     return;
@@ -287,6 +297,7 @@ public final class ResumingWatch {
 
         @Override
         public void onClose(Status status, Metadata trailers) {
+            stopProbing.run();
             synchronized (lock) {
                 if (isOver || stream != this) {
                     return;

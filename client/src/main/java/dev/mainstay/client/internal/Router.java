@@ -85,7 +85,7 @@ public final class Router {
     }
 
     public NodeConnection node(String address) {
-        return known.computeIfAbsent(address, a -> new NodeConnection(a, cluster.transport()));
+        return known.computeIfAbsent(address, a -> new NodeConnection(a, cluster));
     }
 
     /// Returns the home node, which serves reads until it fails.
@@ -105,7 +105,16 @@ public final class Router {
         if (second != last && second.isUsable(now)) {
             return second;
         }
-        return another(candidates, last, now);
+        var other = another(candidates, last, now);
+        if (second.liveness().isSuspect(now)) {
+            home = other;
+        }
+        return other;
+    }
+
+    /// Returns true if a call that leaves `node` has another node to go to.
+    boolean hasAlternativeTo(NodeConnection node) {
+        return another(candidates, node, System.nanoTime()) != node;
     }
 
     private static NodeConnection another(
@@ -114,7 +123,7 @@ public final class Router {
         @Nullable NodeConnection best = null;
         for (int i = 0; i < nodes.size(); i++) {
             var node = nodes.get((start + i) % nodes.size());
-            if (node == last) {
+            if (node == last || node.liveness().isSuspect(now)) {
                 continue;
             }
             if (node.isUsable(now)) {
@@ -127,7 +136,7 @@ public final class Router {
         if (best != null) {
             return best;
         }
-        return last == null ? nodes.get(0) : last;
+        return last == null ? nodes.get(start) : last;
     }
 
     /// Records that a node did not respond.
@@ -160,7 +169,7 @@ public final class Router {
             // Unresponsive nodes go last. The node that reads should return to goes first.
             order.sort(Comparator.comparing(node -> !node.isUsable(now)));
             var first = preferred == null ? home : preferred;
-            if (first == preferred || first.isUsable(now)) {
+            if (first == preferred ? !first.liveness().isSuspect(now) : first.isUsable(now)) {
                 order.remove(first);
                 order.add(0, first);
             }
@@ -233,6 +242,9 @@ public final class Router {
                 continue;
             }
             nodes.add(node);
+            if (!member.getSqlAddress().isEmpty()) {
+                node.liveness().shareWith(Liveness.ofSql(member.getSqlAddress()));
+            }
             if (member.getName().equals(answer.getLeader())) {
                 leading = node;
             }

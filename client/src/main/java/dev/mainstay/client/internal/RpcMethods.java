@@ -37,6 +37,8 @@ import dev.mainstay.client.proto.StatusResponse;
 import dev.mainstay.client.proto.StoreGrpc;
 import dev.mainstay.client.proto.TransferRequest;
 import dev.mainstay.client.proto.TransferResponse;
+import dev.mainstay.client.proto.TxnRequest;
+import dev.mainstay.client.proto.TxnResponse;
 import java.util.function.UnaryOperator;
 
 /// All gRPC methods that the SDK calls, with their retry policies.
@@ -44,6 +46,10 @@ public final class RpcMethods {
 
     public static final RpcMethod<ReadRequest, ReadResponse> READ =
             RpcMethod.of(StoreGrpc.getReadMethod(), Route.HOME, Repeat.ALWAYS);
+
+    /// Only for transactions that write nothing.
+    public static final RpcMethod<TxnRequest, TxnResponse> READ_ONLY_TXN =
+            RpcMethod.of(KVGrpc.getTxnMethod(), Route.HOME, Repeat.ALWAYS);
 
     /// Safe to repeat because of its transaction id.
     public static final RpcMethod<CommitRequest, CommitResponse> COMMIT =

@@ -1,6 +1,8 @@
 package dev.mainstay.client.internal;
 
 import java.lang.reflect.Method;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 
 /// Creates threads for work that mostly waits: virtual threads from Java 21 on, and daemon threads
@@ -8,6 +10,13 @@ import org.jspecify.annotations.Nullable;
 public final class Threads {
 
     private static final @Nullable Virtual VIRTUAL = Virtual.find();
+
+    /// Reuses threads where there are no virtual ones. It has no limit, because tasks may wait for
+    /// each other.
+    private static final @Nullable Executor POOL =
+            Runtime.version().feature() >= 21
+                    ? null
+                    : Executors.newCachedThreadPool(run -> unstarted("mainstay-worker", run));
 
     private Threads() {}
 
@@ -46,6 +55,10 @@ public final class Threads {
     }
 
     public static void start(String name, Runnable run) {
-        unstarted(name, run).start();
+        if (POOL == null) {
+            unstarted(name, run).start();
+        } else {
+            POOL.execute(run);
+        }
     }
 }

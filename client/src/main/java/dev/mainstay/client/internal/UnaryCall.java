@@ -46,6 +46,7 @@ public final class UnaryCall<Q, A> extends ClientCall.Listener<A> {
     private Status lastStatus = Status.DEADLINE_EXCEEDED;
 
     private @Nullable ClientCall<Q, A> attempt;
+    private Runnable stopProbing = () -> {};
 
     // Written by the sending thread and read by [#cancel]. An attempt can be cancelled only after
     // it was sent.
@@ -73,6 +74,7 @@ public final class UnaryCall<Q, A> extends ClientCall.Listener<A> {
         try {
             send();
         } catch (RuntimeException e) {
+            stopProbing.run();
             // For example an invalid address. Another node may have a valid one.
             var status = Status.UNAVAILABLE.withDescription("cannot be sent: " + e).withCause(e);
             handleFailure(status, false, begun(node));
@@ -90,11 +92,11 @@ public final class UnaryCall<Q, A> extends ClientCall.Listener<A> {
         var target = pin == null ? cluster.router().choose(method.route(), node) : pin;
         node = target;
         attempts++;
-        boolean isOnlyHope = pin != null || method.isPatient();
-        long patience = isOnlyHope ? remaining : Math.min(remaining, attemptTimeoutNanos());
+        long patience = staysWithNode() ? remaining : Math.min(remaining, attemptTimeoutNanos());
         var options = CallOptions.DEFAULT.withDeadlineAfter(patience, TimeUnit.NANOSECONDS);
         var call = target.calls().newCall(method.descriptor(), options);
         attempt = call;
+        stopProbing = target.whenSilent(() -> leave(target, call));
         call.start(this, cluster.router().headers());
         call.request(2);
         call.sendMessage(message);
@@ -104,6 +106,19 @@ public final class UnaryCall<Q, A> extends ClientCall.Listener<A> {
         cancellable = call;
         if (isCancelled) {
             call.cancel("cancelled", null);
+        }
+    }
+
+    private boolean staysWithNode() {
+        return pin != null || method.isPatient();
+    }
+
+    /// Ends an attempt at a silent node, so that the next attempt goes to another node.
+    private void leave(NodeConnection silent, ClientCall<Q, A> call) {
+        if (!staysWithNode()
+                && call.equals(cancellable)
+                && cluster.router().hasAlternativeTo(silent)) {
+            call.cancel("the node does not answer", null);
         }
     }
 
@@ -146,6 +161,7 @@ public final class UnaryCall<Q, A> extends ClientCall.Listener<A> {
 
     @Override
     public void onClose(Status status, Metadata trailers) {
+        stopProbing.run();
         var call = begun(attempt);
         var target = begun(node);
         if (isAnswered) {
