@@ -29,7 +29,10 @@ record CallContext(
     }
 
     /// Creates an id for the application, which may send it more than once.
-    TransactionId newIdForCaller() {
+    TransactionId newIdForCaller() throws InterruptedException {
+        if (!cluster.revisions().isCurrent()) {
+            observeRevision(new Admin(this).status().revision());
+        }
         var id = newId();
         cluster.unsentIds().add(id.low());
         return id;

@@ -63,12 +63,16 @@ abstract class CallFuture<A, R> extends ResultFuture<R> implements Receiver<A> {
             future.cancel(true);
             throw e;
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof MainstayException ours) {
-                // Replaces the event loop's stack trace with the caller's, which is more useful.
-                var unused = ours.fillInStackTrace();
-                throw ours;
-            }
-            throw new MainstayException("the client failed: " + e.getCause(), e);
+            throw unwrap(e);
         }
+    }
+
+    static MainstayException unwrap(ExecutionException e) {
+        if (e.getCause() instanceof MainstayException ours) {
+            // Replaces the event loop's stack trace with the caller's, which is more useful.
+            ours.fillInStackTrace();
+            return ours;
+        }
+        return new MainstayException("the client failed: " + e.getCause(), e);
     }
 }

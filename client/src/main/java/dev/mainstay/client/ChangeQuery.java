@@ -30,9 +30,10 @@ final class ChangeQuery implements AutoCloseable {
     /// The batch size for a table's existing rows.
     private static final int BATCH_ROWS = 1_000;
 
-    /// The network timeout, after which a silent node is abandoned.
+    /// The network timeout, for a connection that is dead although its node answers probes.
     private static final int SILENCE_MILLIS = 30_000;
 
+    private final WatchedConnection watched;
     private final Connection connection;
     private final int usualSilence;
     private final PreparedStatement statement;
@@ -51,19 +52,22 @@ final class ChangeQuery implements AutoCloseable {
 
     private record Names(List<String> key, List<String> columns, List<String> types) {}
 
-    ChangeQuery(Connection connection) throws SQLException {
-        this.connection = connection;
+    ChangeQuery(WatchedConnection watched) throws SQLException {
+        this.watched = watched;
+        this.connection = watched.jdbc();
         try {
             usualSilence = connection.getNetworkTimeout();
             connection.setNetworkTimeout(Runnable::run, SILENCE_MILLIS);
-            // In autocommit mode the driver would fetch all rows at once.
-            connection.setAutoCommit(false);
             statement = connection.prepareStatement(TEXT);
             statement.setFetchSize(FETCHED_ROWS);
         } catch (SQLException e) {
-            connection.close();
+            watched.close();
             throw e;
         }
+    }
+
+    void setInUse(boolean isInUse) {
+        watched.setInUse(isInUse);
     }
 
     boolean isBegun() {
@@ -165,9 +169,9 @@ final class ChangeQuery implements AutoCloseable {
     /// Restores the connection's settings and closes it.
     @Override
     public void close() {
-        try (connection) {
+        try (watched) {
+            watched.setInUse(true);
             connection.rollback();
-            connection.setAutoCommit(true);
             connection.setNetworkTimeout(Runnable::run, usualSilence);
         } catch (SQLException e) {
             // The connection is broken, so there is nothing to restore.

@@ -79,9 +79,10 @@ public final class Database implements KeyValueStore, AutoCloseable {
     /// `lease` ends. If the wait times out, this caller leaves the queue and the result is empty.
     ///
     /// @param name the waiters' keys are stored under `name/`; store nothing else under that prefix
+    /// @throws LeaseNotFoundException if the lease ends, or the waiter's key is deleted
     public Optional<Lock> lock(String name, Lease lease, Duration patience)
             throws InterruptedException {
-        return Lock.acquire(this, name, lease, patience);
+        return new LockQueue(calls, name, lease, patience).acquire(Bytes.EMPTY);
     }
 
     /// The asynchronous form of [#lock]. It waits on its own thread, which is virtual from Java 21
@@ -91,15 +92,17 @@ public final class Database implements KeyValueStore, AutoCloseable {
                 () -> lock(name, lease, patience), late -> late.ifPresent(Lock::close));
     }
 
+    /// Returns the election `name`, whose candidates have their keys under `name/`.
+    public Election election(String name) {
+        return new Election(calls, name);
+    }
+
     public Admin admin() {
         return new Admin(calls);
     }
 
     /// Creates an id for [Transaction#withId]. Use it within a few minutes.
     public TransactionId newTransactionId() throws InterruptedException {
-        if (!calls.cluster().revisions().isCurrent()) {
-            calls.observeRevision(admin().status().revision());
-        }
         return calls.newIdForCaller();
     }
 
@@ -133,8 +136,8 @@ public final class Database implements KeyValueStore, AutoCloseable {
         return store.transactionAsync(transaction);
     }
 
-    /// Fails all calls in progress and closes the connections, without waiting. Does nothing on a
-    /// view.
+    /// Fails all calls in progress and closes the connections, without waiting. This client's
+    /// leases and locks count as lost. Does nothing on a view.
     @Override
     public void close() {
         if (!isView) {

@@ -58,6 +58,19 @@ public interface KeyValueStore {
         return CallFuture.await(getAllAsync(range));
     }
 
+    /// Reads a range of any size at one revision, in pages of 1,000 entries.
+    default KeyScan scan(KeyRange range) throws InterruptedException {
+        return scan(range, RangeOptions.DEFAULT, 1_000);
+    }
+
+    /// Reads the first page of a range, which fixes the revision of all pages.
+    ///
+    /// @param options may sort only by key. Their limit counts the entries of all pages
+    default KeyScan scan(KeyRange range, RangeOptions options, int pageSize)
+            throws InterruptedException {
+        return new KeyScan(this, range, options, pageSize);
+    }
+
     default RangeResult get(Bytes key) throws InterruptedException {
         return CallFuture.await(getAsync(key));
     }

@@ -9,7 +9,9 @@ import dev.mainstay.client.proto.LeaseKeepAliveRequest;
 import dev.mainstay.client.proto.LeaseKeepAliveResponse;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
@@ -33,7 +35,9 @@ public final class Lease implements AutoCloseable {
     private final Object lock = new Object();
 
     private final List<Runnable> listeners = new ArrayList<>();
+    private final Set<Runnable> dependents = new LinkedHashSet<>();
     private long expiry;
+    private boolean isBegun;
     private boolean isLost;
     private boolean isRevoked;
     private boolean isRenewing = true;
@@ -59,6 +63,12 @@ public final class Lease implements AutoCloseable {
     }
 
     private void begin(Runnable begun) {
+        synchronized (lock) {
+            isBegun = true;
+            if (!isLost) {
+                calls.cluster().leases().put(id, this::lose);
+            }
+        }
         checkIn(remaining().toNanos());
         begun.run();
     }
@@ -82,8 +92,8 @@ public final class Lease implements AutoCloseable {
         }
     }
 
-    /// Returns true if the lease has expired, was revoked, or could not be renewed in time. A lost
-    /// lease stays lost.
+    /// Returns true if the lease has expired, was revoked or could not be renewed in time, or if
+    /// its [Database] is closed. A lost lease stays lost.
     public boolean isLost() {
         boolean isOver;
         synchronized (lock) {
@@ -99,16 +109,39 @@ public final class Lease implements AutoCloseable {
         return isOver;
     }
 
-    /// Returns true if this client will never renew the lease again, because it is lost or the
-    /// client is closed.
-    boolean isOver() {
-        return calls.cluster().isClosed() || isLost();
+    /// Runs `dependent`, which must not block, when the lease is lost or closed.
+    ///
+    /// @return removes `dependent`
+    Runnable whenEnded(Runnable dependent) {
+        synchronized (lock) {
+            if (!isLost) {
+                dependents.add(dependent);
+                return () -> {
+                    synchronized (lock) {
+                        dependents.remove(dependent);
+                    }
+                };
+            }
+        }
+        dependent.run();
+        return () -> {};
+    }
+
+    /// Asks whether the lease still exists, after one of its keys has vanished.
+    void verify() {
+        new Leases(calls)
+                .timeToLiveAsync(id, false)
+                .whenComplete((times, failure) -> {
+                    if (failure instanceof LeaseNotFoundException) {
+                        lose();
+                    }
+                });
     }
 
     /// Runs `listener` once when the lease is lost, on its own thread (virtual from Java 21 on).
-    /// The lease is lost when [#remaining] reaches zero, even if no node is reachable, or when a
-    /// node reports it gone. The listener runs at once if the lease is already lost, and never
-    /// after [#close].
+    /// The lease is lost when [#remaining] reaches zero, even if no node is reachable, when a node
+    /// reports it gone, or when its [Database] is closed. The listener runs at once if the lease is
+    /// already lost, and never after [#close] or [#revoke].
     public void onLost(Runnable listener) {
         boolean isLate;
         synchronized (lock) {
@@ -210,7 +243,9 @@ public final class Lease implements AutoCloseable {
             if (answer.getTTL() > 0) {
                 long granted = TimeUnit.SECONDS.toNanos(answer.getTTL());
                 synchronized (lock) {
-                    if (isRenewing && sentAt + granted - expiry > 0) {
+                    // The application may have seen that the lease had run out.
+                    boolean isTooLate = isBegun && expiry - System.nanoTime() <= 0;
+                    if (isRenewing && !isTooLate && sentAt + granted - expiry > 0) {
                         expiry = sentAt + granted;
                     }
                 }
@@ -229,7 +264,7 @@ public final class Lease implements AutoCloseable {
     }
 
     private void checkIn(long nanos) {
-        calls.cluster().schedule(this::check, nanos, () -> {});
+        calls.cluster().schedule(this::check, nanos, this::lose);
     }
 
     private void check() {
@@ -249,11 +284,16 @@ public final class Lease implements AutoCloseable {
 
     private void lose() {
         List<Runnable> toRun;
+        List<Runnable> ended;
         synchronized (lock) {
             isLost = true;
+            calls.cluster().leases().remove(id);
+            ended = List.copyOf(dependents);
+            dependents.clear();
             toRun = List.copyOf(listeners);
             listeners.clear();
         }
+        ended.forEach(Runnable::run);
         toRun.forEach(run -> Threads.start("mainstay-lease", run));
     }
 }

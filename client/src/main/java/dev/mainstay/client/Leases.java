@@ -152,6 +152,8 @@ public final class Leases {
     }
 
     static CompletionStage<Long> revoke(CallContext calls, long id) {
+        // The keys can be gone before the response arrives.
+        calls.cluster().leases().getOrDefault(id, () -> {}).run();
         return calls.start(
                 RpcMethods.REVOKE,
                 LeaseRevokeRequest.newBuilder().setID(id).build(),

@@ -21,23 +21,23 @@ import javax.sql.DataSource;
 /// user needs the SELECT privilege on the tables.
 public final class SqlChanges {
 
-    private final DataSource source;
+    private final JdbcConnector source;
     private final List<String> tables;
 
-    private SqlChanges(DataSource source, List<String> tables) {
+    private SqlChanges(JdbcConnector source, List<String> tables) {
         this.source = source;
         this.tables = tables;
     }
 
-    /// Connects through PostgreSQL's JDBC driver to a URL such as
+    /// Connects to a URL such as
     /// `jdbc:postgresql://db1:7400,db2:7400/postgres?user=app&targetServerType=preferSecondary`.
     public static SqlChanges over(String url) {
-        return over(new UrlSource(url));
+        return new SqlChanges(new JdbcConnector(url), List.of());
     }
 
     /// Follows all tables that the data source's user may read.
     public static SqlChanges over(DataSource source) {
-        return new SqlChanges(source, List.of());
+        return new SqlChanges(new JdbcConnector(source), List.of());
     }
 
     /// Follows only these tables, named as in SQL: `stock`, `shop.orders`, `"Mixed Case"`.

@@ -1,6 +1,10 @@
 package dev.mainstay.client;
 
 import java.sql.SQLException;
+import java.sql.SQLTransientException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -14,16 +18,45 @@ final class SqlFailures {
     private static final Set<String> TRANSIENT =
             Set.of("40001", "40P01", "57P01", "57P02", "57P03", "25006");
 
+    private static final String IN_FAILED_TRANSACTION = "25P02";
+    private static final int CAUSES_MAX = 32;
+
     private SqlFailures() {}
 
-    static String state(SQLException e) {
-        var state = e.getSQLState();
-        return state == null ? "" : state;
+    /// Returns the SQLSTATE behind a failure that frameworks may have wrapped, or the empty string.
+    /// For a statement in a failed transaction, pgjdbc gives the first error as the cause.
+    static String state(Throwable failure) {
+        return causes(failure).stream()
+                .map(cause ->
+                        cause instanceof SQLException e
+                                ? Objects.toString(e.getSQLState(), "")
+                                : "")
+                .filter(state -> !state.isEmpty() && !state.equals(IN_FAILED_TRANSACTION))
+                .findFirst()
+                .orElse("");
+    }
+
+    static List<Throwable> causes(Throwable failure) {
+        var all = new ArrayList<Throwable>();
+        for (var next = failure; next != null && all.size() < CAUSES_MAX; next = next.getCause()) {
+            all.add(next);
+        }
+        return all;
     }
 
     /// Returns true if a retry may succeed, later or on another connection.
-    static boolean isTransient(SQLException e) {
-        return TRANSIENT.contains(state(e)) || state(e).startsWith("08");
+    static boolean isTransient(Throwable failure) {
+        var state = state(failure);
+        // A pool's timeout has no SQLSTATE.
+        return TRANSIENT.contains(state)
+                || state.startsWith("08")
+                || (state.isEmpty() && failure instanceof SQLTransientException);
+    }
+
+    static void checkInterrupt() throws InterruptedException {
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
     }
 
     /// Sleeps before a retry. Returns false without sleeping if the pause would pass the deadline.

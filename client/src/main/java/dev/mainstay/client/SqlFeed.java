@@ -1,12 +1,11 @@
 package dev.mainstay.client;
 
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
-import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /// A stream of committed table changes, opened by [SqlChanges]. It delivers each transaction once,
@@ -21,10 +20,10 @@ public final class SqlFeed implements AutoCloseable {
     /// How long to retry while no node responds, before the last error is thrown.
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-    /// How long one query waits for new changes. An interrupt can take this long to be noticed.
+    /// How long one query waits for new changes.
     private static final Duration WAIT = Duration.ofSeconds(1);
 
-    private final DataSource source;
+    private final JdbcConnector source;
     private final List<String> tables;
 
     /// Held while the connection is used.
@@ -36,39 +35,28 @@ public final class SqlFeed implements AutoCloseable {
     /// Guarded by `turn`.
     private @Nullable ChangeQuery query;
 
-    SqlFeed(DataSource source, List<String> tables, String position) {
+    /// The time that calls have waited since a node last responded. Guarded by `turn`.
+    private long outageNanos;
+
+    SqlFeed(JdbcConnector source, List<String> tables, String position) {
         this.source = source;
         this.tables = tables;
         this.position = position;
     }
 
     /// Returns the position after the newest commit.
-    static String now(DataSource source) throws SQLException, InterruptedException {
+    static String now(JdbcConnector source) throws SQLException, InterruptedException {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
-        for (int number = 0; true; number++) {
-            try (var connection = source.getConnection()) {
-                connection.setAutoCommit(false);
-                var lsn = newest(connection);
-                connection.commit();
-                connection.setAutoCommit(true);
-                return lsn;
-            } catch (SQLException e) {
-                if (!SqlFailures.isTransient(e) || !SqlFailures.backOff(number, deadline)) {
-                    throw e;
-                }
-            }
-        }
-    }
-
-    private static String newest(Connection connection) throws SQLException {
-        try (var statement = connection.createStatement()) {
-            // A follower may lack what others have committed.
-            statement.execute("SET LOCAL ha.read_mode = 'strict'");
-            try (var answer = statement.executeQuery("SELECT ha.snapshot_lsn()")) {
-                answer.next();
-                return answer.getString(1);
-            }
-        }
+        return Objects.requireNonNull(
+                source.retry(
+                        deadline,
+                        connection -> {
+                            try (var statement = connection.jdbc().createStatement()) {
+                                // A follower may lack what others have committed.
+                                statement.execute("SET LOCAL ha.read_mode = 'strict'");
+                            }
+                            return connection.ask("SELECT ha.snapshot_lsn()");
+                        }));
     }
 
     /// Returns the position up to which all changes have been delivered. It also advances when
@@ -85,62 +73,85 @@ public final class SqlFeed implements AutoCloseable {
     ///   as a missing privilege
     public SqlCommit next() throws SQLException, InterruptedException {
         while (true) {
-            var commit = next(WAIT);
+            var commit = next(PATIENCE);
             if (commit.isPresent()) {
                 return commit.get();
             }
         }
     }
 
-    /// Like [#next()], but returns empty if nothing arrives within about `patience`.
+    /// Like [#next()], but returns empty if nothing arrives within about `patience`. If the node
+    /// fails, the call may take some seconds more to try the others.
     public Optional<SqlCommit> next(Duration patience) throws SQLException, InterruptedException {
-        long deadline = System.nanoTime() + patience.toNanos();
-        long giveUp = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + Mainstay.nanos(patience);
         turn.lockInterruptibly();
         try {
-            for (int failures = 0; true; ) {
-                try {
-                    // The end of a query that began before this call does not prove that there is
-                    // nothing newer.
-                    boolean isFresh = query == null || !query.isBegun();
-                    var commit = read(deadline - System.nanoTime());
-                    if (commit != null || (isFresh && deadline - System.nanoTime() <= 0)) {
-                        return Optional.ofNullable(commit);
-                    }
-                    failures = 0;
-                    giveUp = System.nanoTime() + PATIENCE.toNanos();
-                } catch (SQLException e) {
-                    closeQuery();
-                    if (SqlFailures.state(e).equals(PositionTooOldException.STATE)) {
-                        throw new PositionTooOldException(e);
-                    }
-                    if (!SqlFailures.isTransient(e) || !SqlFailures.backOff(failures++, giveUp)) {
-                        throw e;
-                    }
-                }
-                if (Thread.interrupted()) {
-                    throw new InterruptedException();
-                }
-            }
+            return Optional.ofNullable(poll(deadline));
         } finally {
-            if (isClosed) {
-                closeQuery();
+            if (query != null) {
+                query.setInUse(false);
             }
             turn.unlock();
+            if (isClosed) {
+                close();
+            }
+        }
+    }
+
+    private @Nullable SqlCommit poll(long deadline) throws SQLException, InterruptedException {
+        long outageStart = System.nanoTime() - outageNanos;
+        outageNanos = 0;
+        for (int failures = 0; true; ) {
+            SqlFailures.checkInterrupt();
+            long giveUp = outageStart + PATIENCE.toNanos();
+            boolean wasConnected = query != null;
+            // The end of a query that began before this call does not prove that there is nothing
+            // newer.
+            boolean isFresh = query == null || !query.isBegun();
+            try {
+                var commit = read(deadline - giveUp < 0 ? deadline : giveUp);
+                if (commit != null || (isFresh && deadline - System.nanoTime() <= 0)) {
+                    return commit;
+                }
+                failures = 0;
+                outageStart = System.nanoTime();
+            } catch (SQLException e) {
+                // The loss of a connection that has worked only begins an outage.
+                outageStart = wasConnected ? System.nanoTime() : outageStart;
+                backOffOrThrow(e, failures++, outageStart + PATIENCE.toNanos());
+                if (!wasConnected && deadline - System.nanoTime() <= 0) {
+                    outageNanos = System.nanoTime() - outageStart;
+                    return null;
+                }
+            }
+        }
+    }
+
+    private void backOffOrThrow(SQLException e, int failures, long giveUp)
+            throws SQLException, InterruptedException {
+        closeQuery();
+        SqlFailures.checkInterrupt();
+        if (SqlFailures.state(e).equals(PositionTooOldException.STATE)) {
+            throw new PositionTooOldException(e);
+        }
+        if (!SqlFailures.isTransient(e) || !SqlFailures.backOff(failures, giveUp)) {
+            throw e;
         }
     }
 
     /// Returns the next transaction, or null if the query ends without one.
-    private @Nullable SqlCommit read(long nanos) throws SQLException {
+    private @Nullable SqlCommit read(long deadline) throws SQLException, InterruptedException {
         if (isClosed) {
             throw new IllegalStateException("the feed is closed");
         }
         var open = query;
         if (open == null) {
-            open = new ChangeQuery(source.getConnection());
+            open = new ChangeQuery(source.connect(deadline, () -> isClosed));
             query = open;
         }
+        open.setInUse(true);
         if (!open.isBegun()) {
+            long nanos = deadline - System.nanoTime();
             long millis = Math.max(0, Math.min(WAIT.toMillis(), nanos / 1_000_000));
             open.begin(position, tables, millis);
         }

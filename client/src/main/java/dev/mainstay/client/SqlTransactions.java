@@ -9,43 +9,51 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs SQL transactions with retries, and commits each at most once. Thread-safe.
 ///
-/// It uses PostgreSQL's JDBC driver. Give the data source the addresses of all nodes and
-/// `targetServerType=primary`. The body runs again after a serialization failure (40001) or a lost
-/// connection. If the response to a commit is lost (08007), the cluster is asked for the outcome,
-/// and the body runs again only if it was not committed.
+/// Give it a `jdbc:mainstay:` URL, or a `jdbc:postgresql:` URL with the addresses of all nodes and
+/// `targetServerType=primary`. The body runs again after a serialization failure (40001), a lost
+/// connection or two seconds of silence from its node, even if it has wrapped or caught the error.
+/// If the response to a commit is lost, the cluster is asked for the outcome, and the body runs
+/// again only if it was not committed.
 public final class SqlTransactions {
 
     private static final Duration USUAL_PATIENCE = Duration.ofSeconds(30);
     private static final String UNKNOWN = "08007";
 
-    private final DataSource source;
+    /// With this prefix of an idempotency key, a transaction that changes nothing is not logged.
+    private static final String KEY_PREFIX = "ha.if_written:";
+
+    private final JdbcConnector connector;
     private final Duration patience;
 
-    private SqlTransactions(DataSource source, Duration patience) {
-        this.source = source;
+    private SqlTransactions(JdbcConnector connector, Duration patience) {
+        this.connector = connector;
         this.patience = patience;
     }
 
-    /// Connects through PostgreSQL's JDBC driver to a URL such as
+    /// Connects to a URL such as
     /// `jdbc:postgresql://db1:7400,db2:7400/postgres?user=app&targetServerType=primary`. Each
     /// transaction opens a new connection, so for many transactions pass a pool to
     /// [#over(DataSource)] instead.
     public static SqlTransactions over(String url) {
-        return over(new UrlSource(url));
+        return new SqlTransactions(new JdbcConnector(url), USUAL_PATIENCE);
     }
 
     public static SqlTransactions over(DataSource source) {
-        return new SqlTransactions(source, USUAL_PATIENCE);
+        return new SqlTransactions(new JdbcConnector(source), USUAL_PATIENCE);
     }
 
-    /// Returns a copy that stops retrying after the given time. The default is 30 seconds.
+    /// Returns a copy that stops retrying after the given time. The default is 30 seconds. A run on
+    /// a node that answers is not cut off; `statement_timeout` limits that.
     public SqlTransactions withPatience(Duration other) {
-        return new SqlTransactions(source, Mainstay.positive(other));
+        return new SqlTransactions(connector, Mainstay.positive(other));
     }
 
     /// The work of one transaction. It may run several times, so it must have no effects outside
-    /// the database. It must not commit or roll back. To change the isolation level, begin with a
-    /// statement such as `SET TRANSACTION ISOLATION LEVEL SERIALIZABLE`.
+    /// the database. To change the isolation level, begin with a statement such as `SET TRANSACTION
+    /// ISOLATION LEVEL SERIALIZABLE`. To go on after an error, use a savepoint.
+    ///
+    /// The connection's `commit`, `setAutoCommit` and `close` do nothing, and its `rollback()`
+    /// makes the whole transaction fail. The body must not send COMMIT or ROLLBACK as SQL.
     @FunctionalInterface
     public interface Body<T extends @Nullable Object> {
         T run(Connection connection) throws SQLException;
@@ -55,104 +63,175 @@ public final class SqlTransactions {
     ///
     /// @throws SQLException the last error. With SQLSTATE 08007 the outcome is still unknown; with
     ///   any other the transaction was not committed
+    /// @throws InterruptedException only if the transaction was not committed. An interrupt during
+    ///   the commit gives 08007, and leaves the thread's interrupt status set
     public <T extends @Nullable Object> T inTransaction(Body<T> body)
             throws SQLException, InterruptedException {
-        long deadline = System.nanoTime() + patience.toNanos();
+        long deadline = System.nanoTime() + Mainstay.nanos(patience);
+        var key = KEY_PREFIX + UUID.randomUUID();
         for (int number = 0; true; number++) {
-            var attempt = new Attempt<>(body);
-            var failure = attempt.run();
-            var returned = attempt.returned;
-            if (returned != null
-                    && (failure == null
-                            || (isDoubtful(failure) && isCommitted(attempt, deadline, failure)))) {
-                return returned.value;
-            }
-            if (failure == null) {
-                throw new AssertionError("committed without a result");
-            }
-            if (!SqlFailures.isTransient(failure) || !SqlFailures.backOff(number, deadline)) {
-                throw failure;
+            var attempt = new Attempt<T>(key, deadline);
+            try {
+                return attempt.run(body);
+            } catch (SQLException | RuntimeException e) {
+                if (attempt.mayHaveCommitted) {
+                    throw e;
+                }
+                boolean isTransient = attempt.wasLost || SqlFailures.isTransient(e);
+                if (isTransient || e instanceof SQLException) {
+                    SqlFailures.checkInterrupt();
+                }
+                if (!isTransient
+                        || !SqlFailures.backOff(attempt.wasSilent ? 0 : number, deadline)) {
+                    throw e;
+                }
             }
         }
     }
 
-    /// Wraps the result of a body, which may be null.
-    private record Returned<T extends @Nullable Object>(T value) {}
-
-    /// One run of a body. The cluster stores its outcome under the idempotency key.
+    /// One run of a body. All runs have the same idempotency key, under which the cluster stores
+    /// the outcome.
     private final class Attempt<T extends @Nullable Object> {
 
-        private final String key = UUID.randomUUID().toString();
-        private final Body<T> body;
+        private final long deadline;
+        private String key;
+        private boolean mayHaveCommitted;
+        private boolean wasLost;
+        private boolean wasSilent;
 
-        /// Null until the body has returned.
-        private @Nullable Returned<T> returned;
-
-        Attempt(Body<T> body) {
-            this.body = body;
+        Attempt(String key, long deadline) {
+            this.key = key;
+            this.deadline = deadline;
         }
 
-        /// Runs and commits the body. Returns the error, or null on success.
-        @Nullable SQLException run() {
-            Connection connection;
-            try {
-                connection = source.getConnection();
-            } catch (SQLException e) {
-                return e;
-            }
-            boolean isCommitted = false;
-            try {
-                connection.setAutoCommit(false);
-                try (var statement = connection.createStatement()) {
-                    statement.execute("SET LOCAL ha.idempotency_key = '" + key + "'");
+        T run(Body<T> body) throws SQLException, InterruptedException {
+            T result;
+            boolean isIntact;
+            SQLException doubt;
+            try (var connection = connector.connect(deadline, () -> false)) {
+                try {
+                    begin(connection.jdbc());
+                    var shown = new BodyConnection(connection.jdbc());
+                    result = body.run(shown.proxy());
+                    isIntact = isStillOpen(connection);
+                    doubt = isIntact ? commit(connection.jdbc(), shown) : endedByBody();
+                } catch (SQLException | RuntimeException e) {
+                    examine(connection, e);
+                    throw e;
                 }
-                returned = new Returned<>(body.run(connection));
-                connection.commit();
-                isCommitted = true;
-                return null;
-            } catch (SQLException e) {
-                return e;
-            } finally {
-                release(connection, isCommitted);
             }
-        }
-    }
-
-    /// Resets and closes the connection. Errors are ignored, because they say nothing about the
-    /// transaction's outcome.
-    private static void release(Connection connection, boolean isCommitted) {
-        try (connection) {
-            if (!isCommitted) {
-                connection.rollback();
+            // The connection is back in its pool, which may have no other for this question.
+            if (doubt != null) {
+                settle(doubt, isIntact);
             }
-            connection.setAutoCommit(true);
-        } catch (SQLException e) {
-            // The connection is lost, and its transaction with it.
+            return result;
         }
-    }
 
-    /// Asks `ha.outcome` until a node responds. Throws 08007 if none does before the deadline.
-    private boolean isCommitted(Attempt<?> attempt, long deadline, SQLException why)
-            throws SQLException, InterruptedException {
-        for (int number = 0; true; number++) {
-            try (var connection = source.getConnection();
-                    var question = connection.prepareStatement("SELECT ha.outcome(?)")) {
-                question.setString(1, attempt.key);
-                try (var answer = question.executeQuery()) {
-                    if (answer.next()) {
-                        return "committed".equals(answer.getString(1));
+        private void begin(Connection connection) throws SQLException {
+            try (var statement = connection.createStatement()) {
+                statement.execute("SET LOCAL ha.idempotency_key = '" + key + "'");
+                for (var note = statement.getWarnings();
+                        note != null;
+                        note = note.getNextWarning()) {
+                    if (String.valueOf(note.getMessage()).contains("was committed before")) {
+                        mayHaveCommitted = true;
+                        throw unknown(endedByBody());
                     }
                 }
-            } catch (SQLException e) {
-                if (!SqlFailures.isTransient(e)) {
-                    why.addSuppressed(e);
-                    throw unknown(why);
-                }
-            }
-            if (!SqlFailures.backOff(number, deadline)) {
-                throw unknown(why);
             }
         }
+
+        /// Returns false if the body has ended the transaction. Throws 25P02 if the body has caught
+        /// an error, after which JDBC's `commit` would roll back and report success.
+        private boolean isStillOpen(WatchedConnection connection) throws SQLException {
+            var current = connection.ask("SHOW ha.idempotency_key");
+            if (current == null || current.isEmpty()) {
+                return false;
+            }
+            // The body may have set a key of its own.
+            key = current;
+            return true;
+        }
+
+        /// Commits, and returns the error that leaves the outcome open, or null on success.
+        private @Nullable SQLException commit(Connection connection, BodyConnection shown)
+                throws SQLException, InterruptedException {
+            if (shown.isRollbackOnly()) {
+                throw new SQLException("the body has rolled the transaction back", "40000");
+            }
+            SqlFailures.checkInterrupt();
+            try {
+                connection.commit();
+                return null;
+            } catch (SQLException e) {
+                if (isDoubtful(e)) {
+                    return e;
+                }
+                throw e;
+            }
+        }
+
+        private void examine(WatchedConnection connection, Exception failure) throws SQLException {
+            var state = SqlFailures.state(failure);
+            wasSilent = connection.isNodeSilent();
+            // A pool reports the use of a lost connection without a SQLSTATE.
+            wasLost =
+                    state.isEmpty()
+                            && connection.isLost()
+                            && SqlFailures.causes(failure).stream()
+                                    .anyMatch(SQLException.class::isInstance);
+            if (state.equals("25006")) {
+                connection.discardIfStandby();
+            }
+        }
+
+        /// Returns only if the whole transaction was committed.
+        private void settle(SQLException doubt, boolean isIntact) throws SQLException {
+            mayHaveCommitted = true;
+            try {
+                mayHaveCommitted = isCommitted(key, deadline);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw unknown(doubt);
+            } catch (SQLException | RuntimeException e) {
+                doubt.addSuppressed(e);
+                throw unknown(doubt);
+            }
+            if (!isIntact) {
+                throw mayHaveCommitted ? unknown(doubt) : doubt;
+            }
+            if (!mayHaveCommitted) {
+                throw new SQLException(
+                        "the commit was interrupted, and is rolled back", "40001", doubt);
+            }
+        }
+    }
+
+    /// Asks `ha.outcome` until a node responds, for some seconds even after the deadline.
+    private boolean isCommitted(String key, long deadline)
+            throws SQLException, InterruptedException {
+        long now = System.nanoTime();
+        long end = now + Math.max(deadline - now, JdbcConnector.LOGIN_NANOS_MIN);
+        var outcome =
+                connector.retry(
+                        end,
+                        connection -> {
+                            try (var question =
+                                    connection.jdbc().prepareStatement("SELECT ha.outcome(?)")) {
+                                question.setString(1, key);
+                                try (var answer = question.executeQuery()) {
+                                    return answer.next() ? answer.getString(1) : null;
+                                }
+                            }
+                        });
+        if (outcome == null) {
+            throw new SQLException("the cluster has forgotten the outcome");
+        }
+        return outcome.equals("committed");
+    }
+
+    private static SQLException endedByBody() {
+        return new SQLException("the body has sent COMMIT, ROLLBACK or RESET by itself", "2D000");
     }
 
     private static SQLException unknown(SQLException why) {

@@ -86,6 +86,7 @@ final class FakeNode {
     private volatile @Nullable Server server;
 
     final List<CommitRequest> commits = new CopyOnWriteArrayList<>();
+    final List<CommitRequest> repetitions = new CopyOnWriteArrayList<>();
     final List<ReadRequest> reads = new CopyOnWriteArrayList<>();
     final List<Long> renewals = new CopyOnWriteArrayList<>();
     final List<Long> revocations = new CopyOnWriteArrayList<>();
@@ -277,7 +278,11 @@ final class FakeNode {
         @Override
         public void commit(CommitRequest request, StreamObserver<CommitResponse> to) {
             commits.add(request);
-            meet(next(), to, () -> cluster.commit(request));
+            var fate = next();
+            meet(fate, to, () -> cluster.commit(request));
+            if (fate == Fate.SERVE && request.getRepeatedAttempt()) {
+                repetitions.add(request);
+            }
         }
 
         @Override

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.client.FakeNode.Fate;
-import dev.mainstay.client.proto.CommitRequest;
 import dev.mainstay.support.Await;
 import java.time.Duration;
 import java.util.List;
@@ -183,7 +182,7 @@ class LeasesTest {
         var three = leases.grant(Duration.ofSeconds(10));
         var first = database.lock("job", one, Duration.ofSeconds(1)).orElseThrow();
         var late = database.lockAsync("job", two, Duration.ofSeconds(20)).toCompletableFuture();
-        Await.until("it waits", () -> watchCount() > 0);
+        Await.until("it waits", () -> watchCount() > 2);
 
         assertThat(late.completeExceptionally(new TimeoutException())).isTrue();
         first.close();
@@ -220,14 +219,9 @@ class LeasesTest {
 
         cluster.eachNode(n -> n.always(Fate.SERVE));
 
-        Await.until("it is taken back", () -> count(LeasesTest::deletions) > 0);
+        Await.until("the stored result is fetched", () -> count(n -> n.repetitions) > 0);
+        assertThat(database.lock("job", shared, Duration.ofMillis(50))).isEmpty();
         assertThat(database.get(held.key()).entry()).isPresent();
-    }
-
-    private static List<CommitRequest> deletions(FakeNode node) {
-        return node.commits.stream()
-                .filter(c -> c.getTxn().getSuccess(0).hasRequestDeleteRange())
-                .toList();
     }
 
     @Test
@@ -253,7 +247,7 @@ class LeasesTest {
         var first = database.lock("job", one, Duration.ofSeconds(1)).orElseThrow();
         cluster.eachNode(n -> n.watches.compactTo(Long.MAX_VALUE));
         var waiting = database.lockAsync("job", two, Duration.ofSeconds(15));
-        Await.until("a watch was refused", () -> watchCount() > 1);
+        Await.until("a watch was refused", () -> watchCount() > 3);
         cluster.eachNode(n -> n.watches.compactTo(0));
 
         first.close();

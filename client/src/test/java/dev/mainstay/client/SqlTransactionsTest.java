@@ -55,7 +55,16 @@ class SqlTransactionsTest {
                         default -> {}
                     }
                     return switch (method.getName()) {
-                        case "createStatement" -> fake(Statement.class, (of, call, with) -> false);
+                        case "isWrapperFor", "getAutoCommit" -> false;
+                        case "createStatement" ->
+                                fake(
+                                        Statement.class,
+                                        (of, call, with) ->
+                                                switch (call.getName()) {
+                                                    case "execute" -> false;
+                                                    case "executeQuery" -> row("key");
+                                                    default -> null;
+                                                });
                         case "prepareStatement" -> fake(PreparedStatement.class, this::question);
                         default -> null;
                     };
@@ -69,6 +78,10 @@ class SqlTransactionsTest {
         }
         var answer = outcomes.remove();
         fail(answer);
+        return row(answer);
+    }
+
+    private static ResultSet row(String answer) {
         return fake(
                 ResultSet.class,
                 (of, call, column) -> call.getName().equals("next") ? (Object) true : answer);

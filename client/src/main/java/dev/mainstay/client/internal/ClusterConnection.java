@@ -3,6 +3,7 @@ package dev.mainstay.client.internal;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
@@ -34,6 +35,8 @@ public final class ClusterConnection {
 
     private final AtomicLong lastId = new AtomicLong();
     private final UnsentIds unsentIds = new UnsentIds();
+
+    private final Map<Long, Runnable> leases = new ConcurrentHashMap<>();
 
     /// The pending timers. The thread that removes a timer from the set runs it.
     private final Set<DelayedTask> delayedTasks = ConcurrentHashMap.newKeySet();
@@ -95,6 +98,11 @@ public final class ClusterConnection {
     /// Returns the unused ids of [#idStream].
     public UnsentIds unsentIds() {
         return unsentIds;
+    }
+
+    /// Returns the ids of the leases that this client holds, each with the action that ends it.
+    public Map<Long, Runnable> leases() {
+        return leases;
     }
 
     public boolean isClosed() {

@@ -26,6 +26,9 @@ public final class Liveness {
     /// How often a waiting client calls [#probe].
     public static final int PROBE_MILLIS = 250;
 
+    /// The parameter by which a JDBC connection shows that it leaves a silent node by itself.
+    public static final String MOVES_BY_ITSELF = "mainstay.moves_by_itself";
+
     static final int SILENT_TICKS = 6;
 
     private static final int SILENT_TICKS_OF_SECOND_PORT = 2;

@@ -259,8 +259,12 @@ public final class ResumingWatch {
             if (!isBehind && (compact != 0 || reason.contains("compacted"))) {
                 end();
                 sink.compacted(compact, reason);
-            } else if (isBehind || reason.isEmpty() || reason.contains("no leader")) {
-                // The request was not at fault. Ending this stream starts the next one.
+            } else if (isBehind
+                    || reason.isEmpty()
+                    || reason.contains("no leader")
+                    || reason.endsWith("invalid auth token")) {
+                // The request was not at fault. Ending this stream starts the next one, and a
+                // discovery round, which replaces a rejected token.
                 isStreamCreated = false;
                 call.cancel("cancelled by the node", null);
             } else {

@@ -86,7 +86,7 @@ public final class BackupFile {
         return header;
     }
 
-    private static BackupHeader header(Path file, InputStream in) throws IOException {
+    static BackupHeader header(Path file, InputStream in) throws IOException {
         try {
             return BackupHeader.read(in);
         } catch (IllegalArgumentException e) {

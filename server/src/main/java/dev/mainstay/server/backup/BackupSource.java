@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
@@ -31,7 +32,7 @@ public final class BackupSource {
             return BackupFile.check(file).describe();
         }
         try (var snapshot = open(file)) {
-            var whole = snapshot.bucket(EtcdSnapshot.WHOLE);
+            var whole = currentBackup(file, snapshot);
             return whole.isPresent()
                     ? BackupFile.read(file, new Pieces(whole.get()), null).describe()
                     : describe(EtcdState.lastRevision(snapshot));
@@ -48,7 +49,7 @@ public final class BackupSource {
         }
         Files.createDirectories(directory);
         try (var snapshot = open(file)) {
-            var whole = snapshot.bucket(EtcdSnapshot.WHOLE);
+            var whole = currentBackup(file, snapshot);
             if (whole.isPresent()) {
                 var header = BackupFile.read(file, new Pieces(whole.get()), directory);
                 return OptionalLong.of(StateImage.finishRestore(file, header, directory).cluster());
@@ -62,6 +63,18 @@ public final class BackupSource {
         } catch (IOException e) {
             throw named(file, e);
         }
+    }
+
+    /// Returns our own backup within a snapshot, unless the snapshot's keys are newer. An etcd that
+    /// was restored from our snapshot keeps that bucket, and copies it into all its snapshots.
+    private static Optional<BoltReader.Cursor> currentBackup(Path file, BoltReader snapshot)
+            throws IOException {
+        var whole = snapshot.bucket(EtcdSnapshot.WHOLE);
+        boolean isCurrent =
+                whole.isPresent()
+                        && BackupFile.header(file, new Pieces(whole.get())).revision()
+                                >= EtcdState.lastRevision(snapshot);
+        return isCurrent ? snapshot.bucket(EtcdSnapshot.WHOLE) : Optional.empty();
     }
 
     private static IOException named(Path file, IOException e) {

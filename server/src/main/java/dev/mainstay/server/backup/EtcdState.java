@@ -17,6 +17,7 @@ import dev.mainstay.statemachine.storage.ByteStore;
 import dev.mainstay.statemachine.storage.ColumnFamily;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -58,13 +59,14 @@ final class EtcdState {
             var state = new EtcdState(rows, batch);
             state.readLeases(from);
             state.readKeys(from);
+            state.advanceTo(compactedRevision(from));
             state.addUp();
             state.finish(micros);
             return state.revision;
         }
     }
 
-    /// Reads all keys, and returns the revision of the last change.
+    /// Reads all keys, and returns the revision at which etcd would go on.
     static long lastRevision(BoltReader from) throws IOException {
         long last = 1;
         var found = from.bucket(EtcdSnapshot.KEYS);
@@ -72,7 +74,28 @@ final class EtcdState {
             last = main(found.get().key());
             var _ = keyValue(found.get().value());
         }
-        return last;
+        return Math.max(last, compactedRevision(from));
+    }
+
+    /// Returns the revision of the last compaction, finished or not, or 0. A compaction removes
+    /// deletions, so it may be the only trace of the newest revisions.
+    private static long compactedRevision(BoltReader from) throws IOException {
+        long compacted = 0;
+        var found = from.bucket(EtcdSnapshot.META);
+        while (found.isPresent() && found.get().next()) {
+            var name = new String(found.get().key(), StandardCharsets.UTF_8);
+            if (name.equals("finishedCompactRev") || name.equals("scheduledCompactRev")) {
+                compacted = Math.max(compacted, main(found.get().value()));
+            }
+        }
+        return compacted;
+    }
+
+    private void advanceTo(long later) {
+        if (later > revision) {
+            newest.clear();
+            revision = later;
+        }
     }
 
     private void readLeases(BoltReader from) throws IOException {
@@ -93,12 +116,12 @@ final class EtcdState {
         var found = from.bucket(EtcdSnapshot.KEYS);
         while (found.isPresent() && found.get().next()) {
             var at = found.get().key();
-            long main = main(at);
-            if (main != revision) {
-                newest.clear();
-                revision = main;
+            advanceTo(main(at));
+            var change = keyValue(found.get().value());
+            // The entry that `etcdutl snapshot restore --bump-revision` adds has no key.
+            if (!change.getKey().isEmpty()) {
+                take(change, at.length > REVISION_BYTES);
             }
-            take(keyValue(found.get().value()), at.length > REVISION_BYTES);
             writeIfFull();
         }
     }

@@ -26,10 +26,6 @@ final class RangeReader {
 
     private RangeReader() {}
 
-    static KvAnswer.Range read(ReadView view, KvOp.Range step) throws Rejection {
-        return read(view, step, AnswerBudget.ofCall(), new KeyCounts());
-    }
-
     /// @param budget may be shared by several answers
     /// @param counts the cache of earlier counts
     static KvAnswer.Range read(
@@ -127,10 +123,12 @@ final class RangeReader {
             return new KvAnswer.Range(found, false, found.size());
         }
         long count = counts.count(view, step.range(), revision);
-        if (!isDescending) {
-            var next = new KeyRange(found.getLast().key().successor(), step.range().to());
-            counts.keepRest(next, revision, count - found.size());
-        }
+        var last = found.getLast().key();
+        var rest =
+                isDescending
+                        ? new KeyRange(step.range().from(), last)
+                        : new KeyRange(last.successor(), step.range().to());
+        counts.keepRest(rest, revision, count - found.size());
         return new KvAnswer.Range(found, reading.isCut, count);
     }
 }

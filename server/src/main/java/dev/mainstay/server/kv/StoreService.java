@@ -14,6 +14,7 @@ import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Outcome;
 import dev.mainstay.server.gateway.ReadAhead;
 import dev.mainstay.server.gateway.Readiness;
+import dev.mainstay.statemachine.apply.AnswerBudget;
 import dev.mainstay.statemachine.apply.AnswerTooLargeException;
 import dev.mainstay.statemachine.apply.KvReplay;
 import dev.mainstay.statemachine.apply.OtherTransactionException;
@@ -39,6 +40,7 @@ final class StoreService extends StoreGrpc.StoreImplBase {
     private final Gateway gateway;
     private final NodeConfig.Limits limits;
     private final ResponseHeaders headers;
+    private final KeyCounts counts = new KeyCounts();
 
     StoreService(Gateway gateway, NodeConfig.Limits limits, ResponseHeaders headers) {
         this.gateway = gateway;
@@ -105,7 +107,7 @@ final class StoreService extends StoreGrpc.StoreImplBase {
         // Measure before opening the view, which can then only be fresher.
         long staleness = staleness(request, asked);
         try (var view = gateway.store().openReadView()) {
-            var answer = RangeReader.read(view, step);
+            var answer = RangeReader.read(view, step, AnswerBudget.ofCall(), counts);
             var range = KvResponses.range(headers.at(view.position().revision()), step, answer);
             var response = ReadResponse.newBuilder().setRange(range).setStalenessMillis(staleness);
             // A retry repeats the freshness check too, since much time may have passed.

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
+import dev.mainstay.client.proto.KeyValue;
 import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.CommandCodec;
@@ -90,6 +92,63 @@ class EtcdSnapshotTest {
         bytes[at] ^= 0x10;
         Files.write(file, bytes);
         assertRefused(file);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"finishedCompactRev", "scheduledCompactRev"})
+    void aRevisionThatOnlyACompactionRecords_isKept(String name) throws IOException {
+        var file = folder.resolve("etcd.db");
+        try (var out = new BoltWriter(file)) {
+            out.bucket(EtcdSnapshot.KEYS, keys -> keys.put(revision(2), entry(2)));
+            out.bucket(EtcdSnapshot.META, meta -> meta.put(bytes(name), revision(22)));
+            out.finish();
+        }
+        assertRestoredAt(22, file);
+    }
+
+    @Test
+    void anEtcdThatBeganWithOurSnapshot_comesBackWithItsLaterChanges() throws IOException {
+        var file = folder.resolve("etcd.db");
+        try (var store = StateImage.open(folder.resolve("state"));
+                var ours =
+                        new BoltReader(new EtcdSnapshot(() -> store, 7, folder).create().file());
+                var out = new BoltWriter(file)) {
+            var pieces = ours.bucket(EtcdSnapshot.WHOLE).orElseThrow();
+            out.bucket(
+                    EtcdSnapshot.WHOLE,
+                    copy -> {
+                        while (pieces.next()) {
+                            copy.put(pieces.key(), pieces.value());
+                        }
+                    });
+            out.bucket(EtcdSnapshot.KEYS, keys -> keys.put(revision(9), entry(9)));
+            out.finish();
+        }
+        assertRestoredAt(9, file);
+    }
+
+    private static byte[] revision(long main) {
+        return ByteBuffer.allocate(17).putLong(main).put((byte) '_').array();
+    }
+
+    private static byte[] entry(long revision) {
+        return KeyValue.newBuilder()
+                .setKey(ByteString.copyFromUtf8("a"))
+                .setCreateRevision(revision)
+                .setModRevision(revision)
+                .setVersion(1)
+                .build()
+                .toByteArray();
+    }
+
+    private void assertRestoredAt(long revision, Path file) throws IOException {
+        assertThat(BackupSource.check(file)).contains("etcd, revision " + revision);
+        var _ = BackupSource.restore(file, folder.resolve("restored"));
+        try (var store = StateImage.open(folder.resolve("restored"));
+                var view = store.openReadView()) {
+            assertThat(view.position().revision()).isEqualTo(revision);
+            assertThat(view.get(Keyspace.kv(bytes("a")))).isNotNull();
+        }
     }
 
     private static void assertRefused(Path file) {

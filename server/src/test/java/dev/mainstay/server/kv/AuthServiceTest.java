@@ -4,6 +4,7 @@ import static dev.mainstay.server.kv.EtcdFixture.bytes;
 import static dev.mainstay.server.kv.EtcdFixture.error;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.client.Mainstay;
 import dev.mainstay.client.proto.AuthDisableRequest;
 import dev.mainstay.client.proto.AuthEnableRequest;
 import dev.mainstay.client.proto.AuthGrpc;
@@ -27,6 +28,7 @@ import dev.mainstay.client.proto.Permission;
 import dev.mainstay.client.proto.PutRequest;
 import dev.mainstay.client.proto.RangeRequest;
 import dev.mainstay.client.proto.SnapshotRequest;
+import dev.mainstay.client.proto.TxnRequest;
 import dev.mainstay.client.proto.User;
 import dev.mainstay.client.proto.WatchCreateRequest;
 import dev.mainstay.client.proto.WatchGrpc;
@@ -43,6 +45,7 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -120,6 +123,31 @@ class AuthServiceTest {
                 as(token("root", "pw"), etcd.auth())
                         .authDisable(AuthDisableRequest.getDefaultInstance());
         assertThat(error(() -> etcd.put("a", "1"))).isEqualTo("no error");
+    }
+
+    @Test
+    void theSdk_needsNoKeyOutsideItsUsersPrefix() throws InterruptedException {
+        addUser("app", "pw");
+        var _ = etcd.auth().roleAdd(AuthRoleAddRequest.newBuilder().setName("shop").build());
+        var right = AuthRoleGrantPermissionRequest.newBuilder().setName("shop");
+        right.getPermBuilder()
+                .setPermType(Permission.Type.READWRITE)
+                .setKey(bytes("shop/"))
+                .setRangeEnd(bytes("shop0"));
+        var _ = etcd.auth().roleGrantPermission(right.build());
+        grant(etcd.auth(), "app", "shop");
+        enable();
+        var minute = Duration.ofMinutes(1);
+        var app = Mainstay.builder(etcd.channel.authority()).user("app", "pw").timeout(minute);
+
+        try (var writer = app.connect();
+                var other = app.connect()) {
+            long revision = writer.put("shop/a", "1").revision();
+            assertThat(other.newTransactionId().since()).isEqualTo(revision);
+            assertThat(other.lock("shop/job", other.leases().grant(minute), minute)).isPresent();
+        }
+        // The SDK reads the revision in this way after a node has rejected an old one.
+        var _ = as(token("app", "pw"), etcd.kv()).txn(TxnRequest.getDefaultInstance());
     }
 
     /// Guards against a service that is added without a rule for who may call it.

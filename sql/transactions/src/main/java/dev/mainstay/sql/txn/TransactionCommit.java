@@ -56,8 +56,7 @@ final class TransactionCommit {
         boolean isCommitted = false;
         try {
             var effects = transaction.effects();
-            if (effects != null || attempt != null) {
-                // The log must record an idempotency key even if the transaction changed nothing.
+            if (effects != null || (attempt != null && attempt.isRecordedWithoutChanges())) {
                 propose(effects == null ? new Effects(0, List.of(), List.of()) : effects, log);
             } else {
                 transaction.locks.checkAtEnd();

@@ -1,0 +1,148 @@
+package dev.mainstay.client;
+
+import dev.mainstay.client.internal.Liveness;
+import dev.mainstay.client.internal.Threads;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.core.BaseConnection;
+
+/// A JDBC connection with a watchdog. A thread that reads from a socket notices neither a frozen
+/// node nor an interrupt, so the watchdog closes the socket in both cases. A slow statement on a
+/// node that answers may take any time.
+final class WatchedConnection implements AutoCloseable {
+
+    /// A pool may hold many connections to a node that is known to be silent. Each gets this long.
+    private static final int KNOWN_SILENT_MILLIS = 50;
+
+    private final Connection connection;
+    private final @Nullable BaseConnection physical;
+    private final @Nullable Liveness node;
+    private final BooleanSupplier isCancelled;
+    private final boolean hadAutoCommit;
+
+    /// Counted down under this object's lock, so that no connection is aborted in its pool.
+    private final CountDownLatch released = new CountDownLatch(1);
+
+    // Written by the thread that uses the connection; null while none does.
+    private volatile @Nullable Thread user = Thread.currentThread();
+
+    private WatchedConnection(
+            Connection connection,
+            @Nullable BaseConnection physical,
+            @Nullable Liveness node,
+            BooleanSupplier isCancelled)
+            throws SQLException {
+        this.connection = connection;
+        this.physical = physical;
+        this.node = node;
+        this.isCancelled = isCancelled;
+        hadAutoCommit = connection.getAutoCommit();
+    }
+
+    /// @param physical pgjdbc's connection below a pool's wrapper, if the wrapper shows it
+    static WatchedConnection start(
+            Connection connection,
+            @Nullable BaseConnection physical,
+            @Nullable Liveness node,
+            BooleanSupplier isCancelled)
+            throws SQLException {
+        var watched = new WatchedConnection(connection, physical, node, isCancelled);
+        connection.setAutoCommit(false);
+        Threads.start("mainstay-watchdog", watched::watch);
+        return watched;
+    }
+
+    Connection jdbc() {
+        return connection;
+    }
+
+    /// Says whether the calling thread is using the connection. An unused one is not watched.
+    void setInUse(boolean isInUse) {
+        user = isInUse ? Thread.currentThread() : null;
+    }
+
+    /// Runs a statement, and returns its first value.
+    @Nullable String ask(String text) throws SQLException {
+        try (var statement = connection.createStatement();
+                var row = statement.executeQuery(text)) {
+            return row.next() ? row.getString(1) : null;
+        }
+    }
+
+    boolean isNodeSilent() {
+        return node != null && node.isSilent();
+    }
+
+    boolean isLost() {
+        return physical != null && physical.getQueryExecutor().isClosed();
+    }
+
+    /// Ends a session that cannot write, or its pool would hand it out for each retry.
+    void discardIfStandby() throws SQLException {
+        if (physical != null && "on".equals(physical.getParameterStatus("in_hot_standby"))) {
+            abort();
+        }
+    }
+
+    private void watch() {
+        try {
+            while (!released.await(
+                    isNodeSilent() ? KNOWN_SILENT_MILLIS : Liveness.PROBE_MILLIS,
+                    TimeUnit.MILLISECONDS)) {
+                var waiter = user;
+                if (waiter == null) {
+                    continue;
+                }
+                if (node != null) {
+                    node.probe();
+                }
+                if (isNodeSilent()) {
+                    abort();
+                } else if ((waiter.isInterrupted() || isCancelled.getAsBoolean())
+                        && abort()
+                        && physical != null) {
+                    // The statement would otherwise run on, and keep its locks.
+                    physical.getQueryExecutor().sendQueryCancel();
+                }
+            }
+        } catch (InterruptedException | SQLException e) {
+            // The connection is already lost, or the process is ending.
+        }
+    }
+
+    /// Closes the socket. Returns false if the connection was released before.
+    private boolean abort() throws SQLException {
+        synchronized (this) {
+            if (released.getCount() == 0) {
+                return false;
+            }
+            released.countDown();
+            // A pool that sees the next call fail replaces the connection.
+            (physical == null ? connection : physical).abort(Runnable::run);
+            return true;
+        }
+    }
+
+    /// Rolls back what is open, and returns the connection as it was. Errors are ignored, because
+    /// they say nothing about a transaction's outcome.
+    @Override
+    public void close() {
+        setInUse(true);
+        try (connection) {
+            try {
+                connection.rollback();
+                connection.setAutoCommit(hadAutoCommit);
+            } finally {
+                synchronized (this) {
+                    released.countDown();
+                }
+            }
+        } catch (SQLException e) {
+            // The connection is lost, and its transaction with it.
+        }
+    }
+}

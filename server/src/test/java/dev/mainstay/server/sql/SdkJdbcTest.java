@@ -1,0 +1,222 @@
+package dev.mainstay.server.sql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import dev.mainstay.client.SqlChanges;
+import dev.mainstay.client.SqlTransactions;
+import dev.mainstay.server.pgwire.DevServer;
+import dev.mainstay.server.pgwire.PgPort;
+import dev.mainstay.sql.txn.MemoryReplica;
+import dev.mainstay.support.Await;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.ds.PGSimpleDataSource;
+
+/// The SDK's transactions and feeds over JDBC, with careless bodies and silent nodes.
+class SdkJdbcTest {
+
+    private static final Duration SOON = Duration.ofSeconds(25);
+    private static final String INSERT = "insert into t values (1)";
+    private static final String CONFLICT = "do 'begin raise serialization_failure; end'";
+
+    private final MemoryReplica replica = new MemoryReplica();
+    private final PgPort node = DevServer.open(0, replica);
+    private final FreezingProxy proxy = new FreezingProxy(node.port());
+    private final String url = url(node.port());
+    private final String both = url.replace("//", "//127.0.0.1:" + proxy.port() + ",");
+    private final SqlTransactions transactions = SqlTransactions.over(url);
+    private final Connection plain = DriverManager.getConnection(url);
+    private final AtomicInteger runs = new AtomicInteger();
+
+    SdkJdbcTest() throws IOException, SQLException {
+        run(plain, "create table t (a int)");
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        plain.close();
+        proxy.close();
+        node.close();
+    }
+
+    private static String url(int port) {
+        return "jdbc:postgresql://127.0.0.1:%d/postgres?user=postgres&sslmode=disable&connectTimeout=0"
+                .formatted(port);
+    }
+
+    private static boolean run(Connection connection, String text) throws SQLException {
+        try (var statement = connection.createStatement()) {
+            return statement.execute(text);
+        }
+    }
+
+    private int count(String rows) throws SQLException {
+        try (var statement = plain.createStatement();
+                var row = statement.executeQuery("select count(*) from " + rows)) {
+            row.next();
+            return row.getInt(1);
+        }
+    }
+
+    private void assertFails(String state, SqlTransactions.Body<Object> body) {
+        assertThatThrownBy(() -> transactions.inTransaction(body))
+                .isInstanceOfSatisfying(
+                        SQLException.class, e -> assertThat(e.getSQLState()).isEqualTo(state));
+    }
+
+    private static <T> FutureTask<T> start(Callable<T> work) {
+        var task = new FutureTask<>(work);
+        Thread.ofPlatform().daemon().start(task);
+        return task;
+    }
+
+    @Test
+    void aRolledBackTransaction_isNeverReportedAsCommitted() throws SQLException {
+        assertFails("25P02", c -> catchThrowable(() -> run(c, INSERT + "; select 1 / 0")));
+        assertFails("2D000", c -> run(c, INSERT + "; rollback"));
+        assertFails("2D000", c -> run(c, "rollback; begin; " + INSERT));
+        assertFails(
+                "40000",
+                c -> {
+                    run(c, INSERT);
+                    c.rollback();
+                    return run(c, INSERT);
+                });
+
+        assertThat(count("t")).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aWrappedOrCaughtConflict_repeatsTheBody_whoseOwnCommitWaits(boolean wraps)
+            throws Exception {
+        transactions.inTransaction(connection -> {
+            run(connection, INSERT);
+            connection.commit();
+            if (runs.incrementAndGet() == 1) {
+                var conflict = catchThrowable(() -> run(connection, CONFLICT));
+                if (wraps) {
+                    throw new IllegalStateException(new SQLException(conflict));
+                }
+            }
+            return true;
+        });
+
+        assertThat(runs).hasValue(2);
+        assertThat(count("t")).isEqualTo(1);
+    }
+
+    @Test
+    void aBodyThatSendsCommit_isNotRepeated() throws SQLException {
+        assertFails("08007", c -> run(c, INSERT + "; commit; begin; " + INSERT));
+        assertFails("08007", c -> run(c, INSERT + "; commit; " + CONFLICT));
+
+        assertThat(count("t")).isEqualTo(2);
+    }
+
+    @Test
+    void onlyATransactionWithEffects_isLogged() throws Exception {
+        long before = replica.lsn();
+        transactions.inTransaction(c -> run(c, "select * from t; delete from t"));
+        assertThat(replica.lsn()).isEqualTo(before);
+
+        transactions.inTransaction(c -> run(c, "notify news"));
+        assertThat(replica.lsn()).isGreaterThan(before);
+    }
+
+    @Test
+    void anInterrupt_endsAStatement_onTheNodeToo() throws SQLException {
+        var sleepers = "pg_stat_activity where state = 'active' and query like 'select pg_sleep%'";
+        var work =
+                new FutureTask<>(() ->
+                        transactions.inTransaction(c -> run(c, INSERT + ";select pg_sleep(600)")));
+        var thread = Thread.ofPlatform().daemon().start(work);
+        Await.until(() -> count(sleepers) == 1);
+
+        thread.interrupt();
+
+        assertThat(work)
+                .failsWithin(SOON)
+                .withThrowableThat()
+                .withCauseInstanceOf(InterruptedException.class);
+        Await.until(() -> count(sleepers) == 0);
+        assertThat(count("t")).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"client_encoding", "insert", "COMMIT"})
+    @Tag("long")
+    @Tag("release")
+    @Tag("clients")
+    void aTransaction_leavesAFrozenNode_andCommitsOnce(String lastText) throws SQLException {
+        var source = new PGSimpleDataSource();
+        source.setUrl(both);
+        var moving =
+                lastText.equals("insert")
+                        ? SqlTransactions.over(both)
+                        : SqlTransactions.over(source);
+        proxy.freezeAfter(lastText);
+
+        assertThat(start(() -> moving.inTransaction(c -> run(c, INSERT)))).succeedsWithin(SOON);
+        assertThat(count("t")).isEqualTo(1);
+    }
+
+    @Test
+    @Tag("long")
+    @Tag("release")
+    @Tag("clients")
+    void patience_endsTheWaitForAFrozenNode_butNoSlowStatement() {
+        var brief = Duration.ofMillis(1);
+        proxy.freeze();
+
+        var frozen =
+                start(() ->
+                        SqlTransactions.over(url(proxy.port()))
+                                .withPatience(brief)
+                                .inTransaction(_ -> 1));
+        var slow =
+                start(() ->
+                        transactions
+                                .withPatience(brief)
+                                .inTransaction(c -> run(c, "select pg_sleep(4)")));
+
+        assertThat(slow).succeedsWithin(SOON);
+        assertThat(frozen)
+                .failsWithin(SOON)
+                .withThrowableThat()
+                .withCauseInstanceOf(SQLException.class);
+    }
+
+    @Test
+    @Tag("long")
+    @Tag("release")
+    @Tag("clients")
+    void aFeed_leavesAFrozenNode() throws Exception {
+        try (var feed = SqlChanges.over(both).fromNow();
+                var stranded = SqlChanges.over(url(proxy.port())).fromNow()) {
+            assertThat(feed.next(Duration.ZERO)).isEmpty();
+            assertThat(stranded.next(Duration.ZERO)).isEmpty();
+            proxy.freeze();
+            run(plain, INSERT);
+
+            assertThat(start(() -> feed.next().changes().size())).succeedsWithin(SOON).isEqualTo(1);
+            assertThat(start(() -> stranded.next(Duration.ZERO)))
+                    .succeedsWithin(SOON)
+                    .isEqualTo(Optional.empty());
+        }
+    }
+}
