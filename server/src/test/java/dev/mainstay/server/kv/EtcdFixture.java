@@ -21,6 +21,8 @@ import dev.mainstay.client.proto.ResponseHeader;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.kv.json.JsonGateway;
 import dev.mainstay.server.kv.json.PortUnification;
+import dev.mainstay.server.kv.watch.WatchService;
+import dev.mainstay.server.kv.watch.WatchSettings;
 import dev.mainstay.server.security.Authenticators;
 import dev.mainstay.server.security.LoginThrottle;
 import dev.mainstay.server.security.MonitorAccess;
@@ -64,6 +66,7 @@ final class EtcdFixture implements AutoCloseable {
                             new SnapshotSource.SnapshotFile(
                                     Files.write(Files.createTempFile("made", ".db"), SNAPSHOT), 52),
                     new Authenticators(new LoginThrottle(), null, true, null, null));
+    private final WatchService watches = new WatchService(gateway, WatchSettings.DEFAULT, _ -> {});
     private final Server server;
     final ManagedChannel channel;
 
@@ -74,6 +77,7 @@ final class EtcdFixture implements AutoCloseable {
                         .maxInboundMessageSize(services.transportBytesMax())
                         .directExecutor();
         services.definitions().forEach(builder::addService);
+        builder.addService(services.authorized(watches.bindService()));
         PortUnification.configure(
                 builder,
                 new JsonGateway(new NoServices(), gateway, () -> "", 1, MonitorAccess.ANYBODY),
@@ -194,6 +198,7 @@ final class EtcdFixture implements AutoCloseable {
 
     @Override
     public void close() {
+        watches.close();
         channel.shutdownNow();
         server.shutdownNow();
         try {
