@@ -20,20 +20,23 @@ public final class Database implements KeyValueStore, AutoCloseable {
 
     private final CallContext calls;
     private final StoreCalls store;
+    private final SqlOptions.Shared sql;
     private final boolean isView;
 
-    Database(ClusterConnection cluster, Duration timeout) {
-        this(new CallContext(cluster, timeout, null, ignored -> {}), false);
+    Database(ClusterConnection cluster, Duration timeout, SqlOptions.Shared sql) {
+        this(new CallContext(cluster, timeout, null, ignored -> {}), sql, false);
     }
 
-    private Database(CallContext calls, boolean isView) {
+    private Database(CallContext calls, SqlOptions.Shared sql, boolean isView) {
+        this.sql = sql;
         this.calls = calls;
         this.store = new StoreCalls(calls);
         this.isView = isView;
     }
 
     private Database view(Duration timeout, @Nullable NodeConnection pin) {
-        return new Database(new CallContext(calls.cluster(), timeout, pin, calls.tokens()), true);
+        return new Database(
+                new CallContext(calls.cluster(), timeout, pin, calls.tokens()), sql, true);
     }
 
     /// Returns a view that uses only the node that currently serves this client's reads.
@@ -69,6 +72,12 @@ public final class Database implements KeyValueStore, AutoCloseable {
 
     public CompletionStage<Watch> watchAsync(KeyRange range, WatchOptions options) {
         return Watch.start(calls, range, options);
+    }
+
+    /// Returns the SQL of the database `postgres`. Its role is the user of [Mainstay.Builder#user],
+    /// or else the name in the client's certificate, or else `postgres`.
+    public Sql sql() {
+        return new Sql(SqlOptions.of(calls, sql));
     }
 
     public Leases leases() {

@@ -81,6 +81,8 @@ public final class Mainstay {
         private @Nullable Path certificate;
         private @Nullable Path key;
         private @Nullable Authentication user;
+        private String sqlRole = "";
+        private String sqlPassword = "";
 
         private Builder(String... endpoints) {
             for (var endpoint : endpoints) {
@@ -146,6 +148,8 @@ public final class Mainstay {
             user =
                     new Authentication(
                             Objects.requireNonNull(name), Objects.requireNonNull(password));
+            sqlRole = name;
+            sqlPassword = password;
             return this;
         }
 
@@ -181,7 +185,10 @@ public final class Mainstay {
                             discovers,
                             preferred,
                             Duration.ofNanos(nanos(attemptTimeout)));
-            return new Database(ClusterConnection.open(settings, transport), timeout);
+            return new Database(
+                    ClusterConnection.open(settings, transport),
+                    timeout,
+                    new SqlOptions.Shared(sqlRole, sqlPassword));
         }
     }
 }

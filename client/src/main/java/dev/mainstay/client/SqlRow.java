@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// An immutable table row, whose values are accessed by column name.
+/// An immutable row, whose values are accessed by column name or position.
 ///
 /// Values have the classes that PostgreSQL's driver uses: `Boolean`, `Integer` (also for smallint),
 /// `Long`, `Float`, `Double`, `BigDecimal`, `String`, `byte[]` and `UUID`. Dates and times are
@@ -45,7 +45,11 @@ public final class SqlRow {
     ///
     /// @throws IllegalArgumentException if there is no such column
     public @Nullable Object get(String column) {
-        int index = indexOf(column);
+        return get(indexOf(column));
+    }
+
+    /// Like [#get(String)], for the column at a position from 0.
+    public @Nullable Object get(int index) {
         var text = values[index];
         return text == null ? null : SqlValues.read(types.get(index), text);
     }
@@ -55,6 +59,14 @@ public final class SqlRow {
     /// @throws ClassCastException if the value has another class
     public <T> @Nullable T get(String column, Class<T> type) {
         return type.cast(get(column));
+    }
+
+    public <T> @Nullable T get(int index, Class<T> type) {
+        return type.cast(get(index));
+    }
+
+    public @Nullable String text(int index) {
+        return values[index];
     }
 
     /// Returns a column's value in SQL's text format, or null for NULL.

@@ -9,7 +9,7 @@ import java.time.ZoneOffset;
 import java.util.HexFormat;
 import java.util.UUID;
 
-/// Parses values from the nodes' text format, which uses ISO dates and UTC.
+/// Parses values from the nodes' text format, which uses ISO dates.
 final class SqlValues {
 
     private static final String BEFORE_CHRIST = " BC";
@@ -71,6 +71,10 @@ final class SqlValues {
         if (text.endsWith("infinity")) {
             return text.startsWith("-") ? OffsetDateTime.MIN : OffsetDateTime.MAX;
         }
-        return timestamp(text.replace("+00", "")).atOffset(ZoneOffset.UTC);
+        int sign = Math.max(text.lastIndexOf('+'), text.lastIndexOf('-'));
+        int end = text.length() - (text.endsWith(BEFORE_CHRIST) ? BEFORE_CHRIST.length() : 0);
+        return timestamp(text.substring(0, sign) + text.substring(end))
+                .atOffset(ZoneOffset.of(text.substring(sign, end)))
+                .withOffsetSameInstant(ZoneOffset.UTC);
     }
 }

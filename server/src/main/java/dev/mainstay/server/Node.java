@@ -30,6 +30,7 @@ import dev.mainstay.server.site.RoleChange;
 import dev.mainstay.server.site.SuccessorWatch;
 import dev.mainstay.server.sql.SqlAccounts;
 import dev.mainstay.server.sql.SqlServer;
+import dev.mainstay.server.sql.grpc.SqlService;
 import dev.mainstay.server.sql.remote.LeaderLink;
 import dev.mainstay.server.sql.remote.RemoteSessionService;
 import dev.mainstay.server.telemetry.FileHandles;
@@ -204,6 +205,7 @@ public final class Node implements AutoCloseable {
         return new SqlServer.Dependencies(
                 new LeaderLink(identity.group(), core.links::channel, threads.eventLoop()),
                 new RemoteSessionService(identity.group(), threads.eventLoop()),
+                new SqlService(),
                 core.log::commitAwaited,
                 core.log::leaderSilentMillis,
                 core.log::offer,
@@ -240,6 +242,7 @@ public final class Node implements AutoCloseable {
         json.replaceAll(service -> ServerInterceptors.intercept(service, keyValueLoad));
         var services = new ArrayList<ServerServiceDefinition>(json);
         ownServices(etcd, scratch).forEach(service -> services.add(etcd.authorized(service)));
+        grpc.addFilter(SqlService.connectionFilter());
         grpc.holdConnectionsWhile(gateway::hasBacklog);
         grpc.open(
                 new InetSocketAddress(config.listen().host(), config.listen().grpcPort()),
@@ -272,6 +275,8 @@ public final class Node implements AutoCloseable {
                                 new JoinService(gateway, config.directory()).definition(),
                                 new HealthStatusManager().getHealthService().bindService(),
                                 sqlDependencies.remoteSessions().definition()));
+        services.add(sqlDependencies.grpc().definition(etcd::isAuthEnabled));
+        services.addAll(GrpcPort.reflection());
         services.addAll(core.peerServices());
         services.addAll(certificates.services());
         return services;

@@ -1,5 +1,6 @@
 package dev.mainstay.server;
 
+import static dev.mainstay.server.GrpcSqlCases.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,11 +9,13 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import com.google.protobuf.ByteString;
+import dev.mainstay.client.Mainstay;
 import dev.mainstay.client.proto.AuthGrpc;
 import dev.mainstay.client.proto.AuthenticateRequest;
 import dev.mainstay.client.proto.DeleteRangeRequest;
 import dev.mainstay.client.proto.KVGrpc;
 import dev.mainstay.client.proto.RangeRequest;
+import dev.mainstay.client.proto.SqlLogin;
 import dev.mainstay.server.kv.json.JsonPaths;
 import dev.mainstay.server.security.OperatorKey;
 import dev.mainstay.server.security.OwnAuthority;
@@ -31,6 +34,8 @@ import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.grpc.TlsChannelCredentials;
+import io.grpc.reflection.v1.ServerReflectionGrpc;
+import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import java.io.ByteArrayInputStream;
@@ -43,6 +48,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -58,7 +64,12 @@ import org.slf4j.LoggerFactory;
 class AdministratorsTest {
 
     private static final String BACKUP = "mainstay.v1.Backups/Backup";
-    private static final String TRUST = "host all postgres 127.0.0.1/32 trust\n";
+    private static final String TRUST =
+            """
+            host all postgres 127.0.0.1/32 trust
+            host postgres shop 127.0.0.1/32 scram-sha-256
+            hostssl all certified 127.0.0.1/32 cert
+            """;
     private static final Logger AUDIT = (Logger) LoggerFactory.getLogger("mainstay.audit");
     private static final Queue<String> JOURNAL = new ConcurrentLinkedQueue<>();
     private static final List<ManagedChannel> CHANNELS = new ArrayList<>();
@@ -191,9 +202,56 @@ class AdministratorsTest {
         assertThat(String.join(" ", open.stream().distinct().sorted().toList()))
                 .isEqualTo(
                         "Alarm AuthStatus Authenticate Campaign Certify Check Commit DeleteRange"
-                            + " Leader LeaseGrant LeaseKeepAlive LeaseLeases LeaseRevoke"
+                            + " Execute Leader LeaseGrant LeaseKeepAlive LeaseLeases LeaseRevoke"
                             + " LeaseTimeToLive Lock MemberList Members Observe Outcome Proclaim"
-                            + " Put Range Read Resign Status Txn Unlock Watch");
+                            + " Put Range Read Resign ServerReflectionInfo Session Status Txn"
+                            + " Unlock Watch");
+    }
+
+    private static String sqlLogin(Channel channel, String user, String password) {
+        try (var session = new GrpcSqlSession(channel)) {
+            var login = SqlLogin.newBuilder().setUser(user).setPassword(password);
+            return session.ask(GrpcSqlSession.request("select user").setLogin(login));
+        }
+    }
+
+    @Test
+    void sqlOverGrpc_followsTheRulesOfTheSqlPort() throws Exception {
+        try (var database =
+                Mainstay.builder(place.address()).timeout(Duration.ofMinutes(1)).connect()) {
+            var admin = database.sql();
+            admin.execute("create role shop login password 'ª'; create role certified login");
+            var encrypted = connect(Tls.open(ours.client("certified")));
+            assertThat(sqlLogin(encrypted, "", "")).startsWith("certified");
+            assertThat(sqlLogin(connect(app), "certified", "")).startsWith("! 28000 certificate");
+            assertThat(sqlLogin(encrypted, "shop", "ª")).startsWith("shop");
+            assertThat(sqlLogin(plain(), "shop", "ª")).contains("needs an encrypted connection");
+
+            var shop = admin.withUser("shop", "ª");
+            assertFails("42501", () -> shop.inTransaction(it -> it.get("greeting")));
+            assertFails("28000", () -> shop.withDatabase("template1").execute("select"));
+            assertFails("28P01", () -> admin.withUser("shop", "wrong").execute("select"));
+            admin.execute("alter role shop connection limit 0");
+            assertThat(sqlLogin(encrypted, "shop", "ª")).startsWith("! 53300");
+            admin.execute("alter role shop password 'new'");
+            assertThat(sqlLogin(encrypted, "shop", "ª")).startsWith("! 28P01");
+            admin.execute("drop role shop, certified");
+        }
+        assertThat(JOURNAL)
+                .anyMatch(line -> line.matches("signed on: .*shop.* door=grpc-sql .*scram.*"))
+                .anyMatch(line -> line.matches("refused: .*shop.* door=grpc-sql .*"))
+                .anyMatch(line -> line.matches(".*DROP ROLE.*shop.*"));
+    }
+
+    @Test
+    void reflection_describesTheServices() throws Exception {
+        var call = ServerReflectionGrpc.newBlockingV2Stub(plain()).serverReflectionInfo();
+        for (var service : List.of("mainstay.v1.Sql", "mainstay.v1.Store", "etcdserverpb.Watch")) {
+            call.write(
+                    ServerReflectionRequest.newBuilder().setFileContainingSymbol(service).build());
+            assertThat(call.read().hasFileDescriptorResponse()).as(service).isTrue();
+        }
+        call.halfClose();
     }
 
     private static int post(HttpClient client, String path) throws Exception {

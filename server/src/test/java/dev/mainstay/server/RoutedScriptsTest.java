@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.mainstay.sql.script.Player;
 import dev.mainstay.sql.script.ScratchServer;
 import dev.mainstay.sql.script.Script;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -29,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Plays the SQL scripts and isolation scenarios of the module `sql` on a follower, in sessions
 /// with `ha.route = leader`. The build runs this class a second time with tiny thresholds. Its
-/// cluster also serves to count round trips.
+/// cluster also serves to count round trips, and to test SQL over gRPC.
 @Tag("routed")
 class RoutedScriptsTest {
 
@@ -100,6 +102,51 @@ class RoutedScriptsTest {
         var script = Script.read(file);
         var found = Player.testing(() -> ScratchServer.routed(follower)).play(script);
         assertThat(script.firstDifference(found)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"scripts/dml/merge.txt", "scripts/dml/effects-once.txt"})
+    @Tag("usual-thresholds")
+    void overGrpc_answersAreTheSame(String file) throws IOException {
+        overGrpc_answersAreTheSame_inAllFiles(RESOURCES.resolve(file));
+    }
+
+    @ParameterizedTest
+    @MethodSource("files")
+    @Tag("long")
+    @Tag("release")
+    @Tag("usual-thresholds")
+    void overGrpc_answersAreTheSame_inAllFiles(Path file) throws IOException {
+        var leader = leading();
+        var sqlPort =
+                new InetSocketAddress(follower.getAddress(), leader.config().listen().sqlPort());
+        var channel =
+                Grpc.newChannelBuilder(leader.address(), InsecureChannelCredentials.create())
+                        .build();
+        try {
+            var script = Script.read(file);
+            var player =
+                    Player.testing(() ->
+                            ScratchServer.routed(sqlPort)
+                                    .through(() -> new GrpcSqlSession(channel)));
+            assertThat(script.firstDifference(player.play(script))).isEmpty();
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    @Nested
+    @Tag("usual-thresholds")
+    class Sdk extends GrpcSqlCases {
+        @Override
+        InProcessNode leaderNode() throws IOException {
+            return leading();
+        }
+
+        @Override
+        InProcessNode followerNode() throws IOException {
+            return following();
+        }
     }
 
     /// The round trips between the nodes in the steady state.

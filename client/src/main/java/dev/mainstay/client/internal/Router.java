@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -137,6 +138,21 @@ public final class Router {
             return best;
         }
         return last == null ? nodes.get(start) : last;
+    }
+
+    /// Like [#choose], but returns one of `avoided` only if no other node may answer.
+    public NodeConnection chooseExcept(Route route, Set<NodeConnection> avoided) {
+        var usual = choose(route, null);
+        if (!avoided.contains(usual)) {
+            return usual;
+        }
+        var others = candidates.stream().filter(node -> !avoided.contains(node)).toList();
+        return others.isEmpty() ? usual : another(others, usual, System.nanoTime());
+    }
+
+    /// Returns true if the members are known, and all of them are among `nodes`.
+    public boolean areAllAmong(Set<NodeConnection> nodes) {
+        return knowsLeader() && nodes.containsAll(candidates);
     }
 
     /// Records that a node did not respond.

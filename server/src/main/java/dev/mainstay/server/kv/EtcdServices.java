@@ -109,6 +109,11 @@ public final class EtcdServices {
         return ServerInterceptors.intercept(service, divergence);
     }
 
+    /// Returns whether `auth enable` is in force.
+    public boolean isAuthEnabled() {
+        return accountStore.now().isOn();
+    }
+
     public MonitorAccess monitors() {
         return monitors;
     }

@@ -5,6 +5,7 @@ import dev.mainstay.server.security.LoginThrottle;
 import dev.mainstay.server.security.hba.HbaRule;
 import dev.mainstay.server.security.hba.HbaRule.Certificate;
 import dev.mainstay.server.security.hba.HbaRule.Client;
+import dev.mainstay.server.security.hba.HbaRules;
 import dev.mainstay.sql.access.ScramSecret;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CatalogView.Role;
@@ -12,21 +13,22 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Decides a login by its `pg_hba.conf` rule, however the password arrives.
 ///
 /// @param certificateName the common name in the client's certificate
-record LoginRules(@Nullable String certificateName, PasswordProof proof) {
+public record LoginRules(@Nullable String certificateName, PasswordProof proof) {
 
     /// Checks the client's password.
-    interface PasswordProof {
+    public interface PasswordProof {
         /// @param secret null if the role has no valid password
         boolean proves(HbaRule rule, @Nullable ScramSecret secret) throws IOException;
     }
 
     /// Like [#verify], but audits the attempt, and delays the answer to a wrong password.
-    Role admit(
+    public Role admit(
             String api,
             LoginThrottle throttle,
             Client client,
@@ -83,6 +85,26 @@ record LoginRules(@Nullable String certificateName, PasswordProof proof) {
         return role;
     }
 
+    /// Like [#verify], and also throws if the role or its password has changed since an earlier
+    /// login.
+    public Role recheck(Client client, @Nullable HbaRule rule, Role admitted, CatalogView catalog)
+            throws IOException {
+        var role = verify(client, rule, catalog);
+        if (role.oid() != admitted.oid() || !Objects.equals(role.password(), admitted.password())) {
+            throw refused("role \"" + client.user() + "\" has changed: sign on again");
+        }
+        return role;
+    }
+
+    /// Replaces a rule that asks for no proof at all by one that asks for a password.
+    public static @Nullable HbaRule withoutTrust(@Nullable HbaRule rule) {
+        boolean isTrust =
+                rule != null
+                        && rule.method().equals("trust")
+                        && rule.certificate() == Certificate.NONE;
+        return isTrust ? HbaRules.PASSWORD : rule;
+    }
+
     private static String described(Client client) {
         return "host \"%s\", user \"%s\", database \"%s\", %s"
                 .formatted(
@@ -92,7 +114,7 @@ record LoginRules(@Nullable String certificateName, PasswordProof proof) {
                         client.isEncrypted() ? "SSL encryption" : "no encryption");
     }
 
-    static SqlException refused(String message) {
+    public static SqlException refused(String message) {
         return new SqlException(SqlState.INVALID_AUTHORIZATION_SPECIFICATION, message);
     }
 

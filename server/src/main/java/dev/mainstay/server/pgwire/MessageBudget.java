@@ -1,9 +1,10 @@
 package dev.mainstay.server.pgwire;
 
+import dev.mainstay.sql.memory.NodeHeap;
 import java.util.function.BooleanSupplier;
 
 /// Limits the heap that the large messages of all connections may use. Any thread.
-final class MessageBudget {
+public final class MessageBudget {
 
     private static final int ATTEMPTS = 100;
     private static final int PAUSE_MILLIS = 10;
@@ -20,6 +21,15 @@ final class MessageBudget {
 
         this.totalMax = totalMax;
         this.eviction = eviction;
+    }
+
+    /// Reserves memory for a part of a message, or fails with 53200.
+    public void require(long bytes, long messageBytes) {
+        if (!reserve(bytes)) {
+            throw NodeHeap.outOfMemory(
+                    "A message of %d bytes is more than there is room for."
+                            .formatted(messageBytes));
+        }
     }
 
     /// Reserves memory; returns false if there is not enough, even after an eviction.
@@ -51,7 +61,7 @@ final class MessageBudget {
         return isFree;
     }
 
-    synchronized void release(long bytes) {
+    public synchronized void release(long bytes) {
         total -= bytes;
     }
 }

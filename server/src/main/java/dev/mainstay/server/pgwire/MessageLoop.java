@@ -2,7 +2,6 @@ package dev.mainstay.server.pgwire;
 
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.statemachine.mvcc.MalformedBytesException;
@@ -126,7 +125,7 @@ final class MessageLoop {
                 fail(in.type(), e);
                 continue;
             } catch (SocketTimeoutException e) {
-                throw idleTimeout();
+                throw SessionReports.idleTimeout(session);
             }
             // Comes first, so that a termination is either seen here or kept as a cancel request.
             if (type != SILENT) {
@@ -281,12 +280,7 @@ final class MessageLoop {
 
     private void fail(int type, SqlException error) throws IOException {
         if (isEnding.getAsBoolean()) {
-            // These two errors give the reason, or name a commit in doubt. Any other is only how
-            // the statement was stopped.
-            throw error.state() == SqlState.ADMIN_SHUTDOWN
-                            || error.state() == SqlState.TRANSACTION_RESOLUTION_UNKNOWN
-                    ? error
-                    : ending();
+            throw SessionReports.explainsTermination(error) ? error : ending();
         }
         // The rollback may restore another encoding, of which the client learns only afterwards.
         var encoding = client.encoding();
@@ -314,15 +308,5 @@ final class MessageLoop {
             return eviction;
         }
         return Objects.requireNonNullElseGet(client.undeliverable(), StatementErrors::terminated);
-    }
-
-    private SqlException idleTimeout() {
-        return session.state() == 'I'
-                ? new SqlException(
-                        SqlState.IDLE_SESSION_TIMEOUT,
-                        "terminating connection due to idle-session timeout")
-                : new SqlException(
-                        SqlState.IDLE_IN_TRANSACTION_SESSION_TIMEOUT,
-                        "terminating connection due to idle-in-transaction timeout");
     }
 }

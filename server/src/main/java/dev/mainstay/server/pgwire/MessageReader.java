@@ -185,10 +185,7 @@ final class MessageReader {
     /// Reserves memory for the current message, or fails with 53200.
     private void reserve(int bytes, int copies) {
         long total = reserved + bytes;
-        if (!budget.reserve(bytes)) {
-            throw NodeHeap.outOfMemory(
-                    "A message of %d bytes is more than there is room for.".formatted(total));
-        }
+        budget.require(bytes, total);
         reserved = total;
         NodeHeap.OF_PROCESS.need(bytes, copies);
     }

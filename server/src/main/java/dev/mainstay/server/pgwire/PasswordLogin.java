@@ -1,12 +1,10 @@
 package dev.mainstay.server.pgwire;
 
 import dev.mainstay.server.security.hba.HbaRule;
-import dev.mainstay.server.security.hba.HbaRules;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CatalogView.Role;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Applies the SQL port's login rules to a client that sends its password by another protocol. Any
@@ -37,13 +35,8 @@ public record PasswordLogin(PgPort port) {
     public Role recheck(Attempt attempt, Role admitted, boolean hadPassword, CatalogView catalog)
             throws IOException {
         var client = client(attempt, catalog);
-        var role =
-                new LoginRules(null, (_, secret) -> secret != null && hadPassword)
-                        .verify(client, rule(attempt, client), catalog);
-        if (role.oid() != admitted.oid() || !Objects.equals(role.password(), admitted.password())) {
-            throw LoginRules.refused("role \"" + attempt.user + "\" has changed: sign on again");
-        }
-        return role;
+        return new LoginRules(null, (_, secret) -> secret != null && hadPassword)
+                .recheck(client, rule(attempt, client), admitted, catalog);
     }
 
     private static HbaRule.Client client(Attempt attempt, CatalogView catalog) {
@@ -52,15 +45,11 @@ public record PasswordLogin(PgPort port) {
                 attempt.isEncrypted,
                 attempt.user,
                 attempt.database,
-                group -> PgConnection.isMember(catalog, attempt.user, group));
+                group -> ClientLogin.isMember(catalog, attempt.user, group));
     }
 
     private @Nullable HbaRule rule(Attempt attempt, HbaRule.Client client) {
         var rule = port.rule(client);
-        boolean isTrust =
-                rule != null
-                        && rule.method().equals("trust")
-                        && rule.certificate() == HbaRule.Certificate.NONE;
-        return isTrust && !attempt.mayBeTrusted ? HbaRules.PASSWORD : rule;
+        return attempt.mayBeTrusted ? rule : LoginRules.withoutTrust(rule);
     }
 }

@@ -1,6 +1,5 @@
 package dev.mainstay.server.pgwire;
 
-import dev.mainstay.server.security.Audit;
 import dev.mainstay.sql.copy.CopySink;
 import dev.mainstay.sql.copy.CopySource;
 import dev.mainstay.sql.decode.CopyBoth;
@@ -11,7 +10,6 @@ import dev.mainstay.sql.session.client.AuditedChange;
 import dev.mainstay.sql.session.client.Login;
 import dev.mainstay.sql.session.client.SessionClient;
 import dev.mainstay.sql.session.statement.ResultColumn;
-import dev.mainstay.sql.setting.SessionSettings;
 import dev.mainstay.sql.type.Encoding;
 import dev.mainstay.sql.type.Formats;
 import java.io.IOException;
@@ -25,10 +23,6 @@ import org.jspecify.annotations.Nullable;
 /// Writes a session's results as backend messages. A broken connection shows as
 /// [UncheckedIOException].
 final class PgClient implements SessionClient {
-
-    /// The values of `client_min_messages`, in ascending order.
-    private static final List<String> SEVERITIES =
-            List.of("debug5", "debug4", "debug3", "debug2", "debug1", "log", "notice", "warning");
 
     private final MessageReader in;
     private final MessageWriter out;
@@ -207,10 +201,7 @@ final class PgClient implements SessionClient {
     @Override
     public void audit(AuditedChange change) {
         if (login != null) {
-            Audit.change(
-                    login.user(),
-                    String.valueOf(login.address()),
-                    change.tag() + " " + Audit.quoted(change.detail()));
+            SessionReports.audit(login, change);
         }
     }
 
@@ -226,7 +217,7 @@ final class PgClient implements SessionClient {
 
     @Override
     public void sendLogged(Notice notice) {
-        if (session == null || !isWanted(notice, session.settings())) {
+        if (session == null || !SessionReports.isWanted(notice, session.settings())) {
             return;
         }
         try {
@@ -242,17 +233,6 @@ final class PgClient implements SessionClient {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    private static boolean isWanted(Notice notice, SessionSettings settings) {
-        int least = SEVERITIES.indexOf(settings.get("client_min_messages"));
-        return switch (notice.severity()) {
-            case INFO -> true;
-            case DEBUG -> least >= 0 && least <= SEVERITIES.indexOf("debug1");
-            case LOG -> least >= 0 && least <= SEVERITIES.indexOf("log");
-            case NOTICE -> least >= 0 && least <= SEVERITIES.indexOf("notice");
-            case WARNING -> least >= 0;
-        };
     }
 
     @Override

@@ -1,22 +1,15 @@
 package dev.mainstay.server.pgwire;
 
-import dev.mainstay.server.security.JoinToken;
 import dev.mainstay.server.security.Tls;
-import dev.mainstay.server.security.hba.HbaRule;
-import dev.mainstay.sql.access.RoleGraph;
-import dev.mainstay.sql.catalog.CatalogView;
-import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.session.Sessions;
-import dev.mainstay.sql.session.client.Login;
 import dev.mainstay.sql.session.startup.SessionStartup;
 import dev.mainstay.sql.setting.LogLevel;
 import dev.mainstay.support.Deadline;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -62,9 +55,6 @@ final class PgConnection implements Runnable {
     /// The client's certificate chain. Volatile: read by the thread that checks revocations.
     private volatile X509Certificate @Nullable [] clientChain;
 
-    /// Whether the node had not caught up at the login, and so may lack roles and databases.
-    private boolean isAdmittedEarly;
-
     private final long begun = System.nanoTime();
 
     /// Volatile, like the next field: other threads use them.
@@ -79,7 +69,7 @@ final class PgConnection implements Runnable {
     private boolean hasLoggedIn;
 
     /// What the client has asked for, until it has a session.
-    private StartupPackets.@Nullable Open requested;
+    private @Nullable ClientLogin requested;
 
     /// Volatile: written by the connection's thread after authentication, read by the timer.
     private volatile @Nullable MessageLoop loop;
@@ -164,25 +154,19 @@ final class PgConnection implements Runnable {
         } catch (SqlException e) {
             var session = client.session();
             if (session == null) {
-                var refusal = isAdmittedEarly ? asTemporary(e) : e;
-                RefusedLoginLog.write(sessions, socket, requested, refusal);
-                throw refusal;
+                if (requested != null) {
+                    throw requested.refuse(e);
+                }
+                RefusedLoginLog.write(sessions, clientAddress(), "", "", e);
+                throw e;
             }
             session.context().log.error(LogLevel.FATAL, e);
             throw e;
         }
     }
 
-    /// Returns an error that lets a driver try again, for a refusal by an outdated catalog.
-    private static SqlException asTemporary(SqlException refusal) {
-        return refusal.state() == SqlState.CANNOT_CONNECT_NOW
-                ? refusal
-                : new SqlException(
-                                SqlState.CANNOT_CONNECT_NOW, "the database system is starting up")
-                        .withDetail(
-                                "This node has not caught up, and has refused the login: "
-                                        + refusal.getMessage()
-                                        + ".");
+    private InetSocketAddress clientAddress() {
+        return new InetSocketAddress(socket.getInetAddress(), socket.getPort());
     }
 
     private void endSessionUnlessParked() {
@@ -243,38 +227,21 @@ final class PgConnection implements Runnable {
     }
 
     private MessageLoop open(StartupPackets.Open startup) throws IOException {
-        requested = startup;
-        var address = socket.getInetAddress();
-        if (!encryption.isOn() && port.wantsTls(address)) {
-            throw new SqlException(
-                            SqlState.INVALID_AUTHORIZATION_SPECIFICATION,
-                            "connections from other machines must be encrypted")
-                    .withHint("Connect with sslmode=require, or verify-full.");
-        }
-        isAdmittedEarly = port.awaitStart();
-        if (wantsNewest(startup)) {
-            sessions.tryCatchUp();
-        }
-        var catalog = sessions.currentCatalog();
         clientChain = encryption.clientChain();
-        var attempt =
-                new HbaRule.Client(
-                        address,
-                        encryption.isOn(),
-                        startup.user(),
-                        startup.database(),
-                        name -> isMember(catalog, startup.user(), name));
-        var name = JoinToken.isToken(clientChain) ? null : Tls.commonName(clientChain);
+        var server = new InetSocketAddress(socket.getLocalAddress(), socket.getLocalPort());
+        var origin =
+                new ClientLogin.Origin(clientAddress(), server, encryption.isOn(), clientChain);
+        var steps = new ClientLogin(port, sessions, origin, startup.user(), startup.database());
+        requested = steps;
+        steps.begin(startup.parameters());
+        var catalog = sessions.currentCatalog();
+        var attempt = steps.client(catalog);
+        var name = origin.certificateName();
         var rule = port.rule(attempt);
         var role =
                 new ClientAuthentication(in, out, port.throttle(), name, encryption.endPoint())
                         .authenticate(attempt, rule, catalog);
-        var login =
-                login(
-                        startup,
-                        role,
-                        address,
-                        ClientAuthentication.systemUser(rule, startup.user(), name));
+        var login = steps.admitted(role, rule);
         in.allowLargeMessages();
         isAuthenticated = true;
         if (!acceptsAnyNode(startup)) {
@@ -301,23 +268,9 @@ final class PgConnection implements Runnable {
         return opened;
     }
 
-    private static boolean wantsNewest(StartupPackets.Open startup) {
-        var mode = startup.parameters().getOrDefault("ha.read_mode", "auto");
-        return mode.equalsIgnoreCase("auto") || mode.equalsIgnoreCase("strict");
-    }
-
     private static boolean acceptsAnyNode(StartupPackets.Open startup) {
         var parameters = startup.parameters();
         return parameters.containsKey("ha.read_mode") || parameters.containsKey("ha.route");
-    }
-
-    static boolean isMember(CatalogView catalog, String user, String of) {
-        var role = catalog.role(user);
-        var other = catalog.role(of);
-        // In pg_hba.conf a superuser counts only where it was granted the role.
-        return role != null
-                && other != null
-                && RoleGraph.of(catalog).isMember(role.oid(), other.oid());
     }
 
     /// Closes the connection if authentication takes too long.
@@ -368,23 +321,6 @@ final class PgConnection implements Runnable {
             LOG.warn("ends a SQL client's connection: its certificate is taken no more");
             close();
         }
-    }
-
-    private Login login(
-            StartupPackets.Open startup,
-            Role role,
-            InetAddress address,
-            @Nullable String systemUser) {
-        return new Login(
-                startup.user(),
-                role.oid(),
-                role.isSuperuser(),
-                startup.database(),
-                address.getHostAddress(),
-                socket.getPort(),
-                socket.getLocalAddress().getHostAddress(),
-                socket.getLocalPort(),
-                systemUser);
     }
 
     /// Sends notifications and changed settings to an idle client at once, on a new thread that may

@@ -97,6 +97,9 @@ public final class PgPort implements AutoCloseable {
     private volatile BooleanSupplier startWait = () -> false;
     private volatile Runnable leaderWait = () -> {};
 
+    /// Volatile: set by the thread that starts the node.
+    private volatile BooleanSupplier otherEviction = () -> false;
+
     private PgPort(
             ServerSocket server,
             Sessions sessions,
@@ -265,7 +268,7 @@ public final class PgPort implements AutoCloseable {
 
     /// Gives a connection's work a thread. Returns false if the system has none left, which is
     /// temporary and must not halt the node.
-    boolean tryStart(Runnable work) {
+    public boolean tryStart(Runnable work) {
         try {
             threads.execute(work);
             return true;
@@ -293,6 +296,15 @@ public final class PgPort implements AutoCloseable {
         return attached.size();
     }
 
+    public MessageBudget budget() {
+        return budget;
+    }
+
+    /// Lets the [#budget] evict the stalled clients of another protocol too.
+    public void shareBudget(BooleanSupplier eviction) {
+        otherEviction = eviction;
+    }
+
     /// Closes the connection that has held reserved memory longest for a stalled client.
     private boolean evictStalled() {
         PgConnection longest = null;
@@ -305,7 +317,7 @@ public final class PgPort implements AutoCloseable {
             }
         }
         if (longest == null) {
-            return false;
+            return otherEviction.getAsBoolean();
         }
         LOG.warn("ends the connection of a SQL client that neither sends nor reads");
         longest.close();
@@ -337,11 +349,11 @@ public final class PgPort implements AutoCloseable {
         leaderWait.run();
     }
 
-    @Nullable HbaRule rule(Client client) {
+    public @Nullable HbaRule rule(Client client) {
         return auth.rule(client);
     }
 
-    LoginThrottle throttle() {
+    public LoginThrottle throttle() {
         return auth.throttle;
     }
 

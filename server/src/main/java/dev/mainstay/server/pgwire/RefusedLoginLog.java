@@ -8,33 +8,28 @@ import dev.mainstay.sql.log.Secrets;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.setting.LogLevel;
 import dev.mainstay.sql.setting.LogSettings;
-import java.net.Socket;
-import org.jspecify.annotations.Nullable;
+import java.net.InetSocketAddress;
 
 /// Logs the error of a connection that ends before it has a session.
 final class RefusedLoginLog {
 
     private RefusedLoginLog() {}
 
-    /// @param startup null if the client's first packet was not understood
+    /// @param user empty if the client's first packet was not understood
     static void write(
             Sessions sessions,
-            Socket socket,
-            StartupPackets.@Nullable Open startup,
+            InetSocketAddress client,
+            String user,
+            String database,
             SqlException error) {
         var settings = LogSettings.ofSystem(sessions.systemValues());
-        var host = socket.getInetAddress().getHostAddress();
+        var host = client.getAddress().getHostAddress();
         var prefix =
-                LogPrefix.withoutSession(
-                        "client backend",
-                        startup == null ? "" : startup.user(),
-                        startup == null ? "" : startup.database(),
-                        host,
-                        socket.getPort());
+                LogPrefix.withoutSession("client backend", user, database, host, client.getPort());
         // Anybody can be refused at any rate, so these lines yield to those of sessions.
         var kind = LogRecord.Kind.FREQUENT_MESSAGE;
         if (settings.logsConnections) {
-            var received = "connection received: host=" + host + " port=" + socket.getPort();
+            var received = "connection received: host=" + host + " port=" + client.getPort();
             sessions.log.write(settings, prefix, kind, LogEntry.of(received));
         }
         sessions.log.write(settings, prefix, kind, Secrets.entry(LogLevel.FATAL, error, null));

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /// The privilege that each gRPC method and HTTP page requires. This is the only list: a node
 /// refuses every method and page that is missing here. The JSON gateway calls the gRPC methods.
 public enum Privilege {
-    /// Health checks, and calls that check a password or a join token themselves.
+    /// Health checks, reflection, and calls that check a password or a join token themselves.
     ANYBODY,
     /// Anybody who reaches the port; after `auth enable` a user, within the user's permissions.
     CLIENT,
@@ -28,6 +28,9 @@ public enum Privilege {
         ANYBODY.methods("grpc.health.v1.Health", "Check Watch");
         ANYBODY.methods("etcdserverpb.Auth", "Authenticate");
         ANYBODY.methods("mainstay.v1.Joining", "Certify");
+        ANYBODY.methods("mainstay.v1.Sql", "Execute Session");
+        ANYBODY.methods("grpc.reflection.v1.ServerReflection", "ServerReflectionInfo");
+        ANYBODY.methods("grpc.reflection.v1alpha.ServerReflection", "ServerReflectionInfo");
 
         CLIENT.methods("etcdserverpb.KV", "Range Put DeleteRange Txn");
         CLIENT.methods("etcdserverpb.Watch", "Watch");

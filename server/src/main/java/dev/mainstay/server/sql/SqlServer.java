@@ -24,6 +24,7 @@ import dev.mainstay.server.security.hba.HbaFile;
 import dev.mainstay.server.sql.commit.AsyncCommitTracker;
 import dev.mainstay.server.sql.commit.GatewayStore;
 import dev.mainstay.server.sql.commit.LeaderWait;
+import dev.mainstay.server.sql.grpc.SqlService;
 import dev.mainstay.server.sql.remote.LeaderLink;
 import dev.mainstay.server.sql.remote.RemoteSessionService;
 import dev.mainstay.server.subscription.JdbcPublishers;
@@ -68,6 +69,7 @@ public final class SqlServer implements AutoCloseable {
     private final TransactionManager transactions;
     private final Sessions sessions;
     private final PgPort port;
+    private final SqlService grpc;
     private final SqlUpkeep upkeep;
 
     /// The term in which this node led at the last [#followRole], or 0. Timer thread only.
@@ -79,12 +81,15 @@ public final class SqlServer implements AutoCloseable {
             TransactionManager transactions,
             Sessions sessions,
             PgPort port,
+            SqlService grpc,
             SqlUpkeep upkeep) {
         this.gateway = gateway;
         this.asyncCommits = asyncCommits;
         this.transactions = transactions;
         this.sessions = sessions;
         this.port = port;
+        this.grpc = grpc;
+        grpc.open(sessions, port, gateway);
         this.upkeep = upkeep;
     }
 
@@ -101,6 +106,7 @@ public final class SqlServer implements AutoCloseable {
     public record Dependencies(
             LeaderLink link,
             RemoteSessionService remoteSessions,
+            SqlService grpc,
             Runnable commitAwaited,
             LongSupplier silentMillis,
             Supplier<LeadershipOffer> offer,
@@ -162,7 +168,15 @@ public final class SqlServer implements AutoCloseable {
         port.setConnectionWaits(store::admit, leaderWait::await);
         var analyze = engine.autoAnalyze(sessions, catalogs);
         var upkeep = new SqlUpkeep(gateway, formats, transactions, cluster, sessions, analyze);
-        var server = new SqlServer(gateway, asyncCommits, transactions, sessions, port, upkeep);
+        var server =
+                new SqlServer(
+                        gateway,
+                        asyncCommits,
+                        transactions,
+                        sessions,
+                        port,
+                        dependencies.grpc,
+                        upkeep);
         upkeep.addJobs(jobs, eventLog, dependencies, identity);
         upkeep.addVectorJob(jobs, engine, identity, config.raft().diskReserveBytes());
         jobs.everywhere("compare digests", digestCheck::runUpkeep).mayRunLong();
@@ -285,9 +299,13 @@ public final class SqlServer implements AutoCloseable {
                         })
                 .every(Jobs.TICK);
         jobs.onTimer("renew locks", port::renewLocks).every(Jobs.TICK);
-        jobs.onTimer("check sql clients", () -> port.checkClients(System.nanoTime()))
-                .every(Jobs.TICK);
+        jobs.onTimer("check sql clients", this::checkClients).every(Jobs.TICK);
         jobs.onTimer("announce role", () -> followRole(jobs)).every(Jobs.TICK);
+    }
+
+    private void checkClients() {
+        port.checkClients(System.nanoTime());
+        grpc.checkCalls();
     }
 
     /// Tells idle clients and the jobs when this node's role has changed.
@@ -356,13 +374,17 @@ public final class SqlServer implements AutoCloseable {
     /// Lets open transactions finish before a shutdown. Called after the leadership was
     /// transferred.
     public void drain() {
-        port.drain(sessions.drainTimeout());
+        var deadline = Deadline.in(sessions.drainTimeout());
+        grpc.beginDrain();
+        port.drain(deadline.remaining());
+        grpc.awaitNoCalls(deadline);
     }
 
     @Override
     public void close() {
         upkeep.close();
         port.close();
+        grpc.close();
         sessions.close();
         asyncCommits.close();
     }

@@ -13,15 +13,19 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.ServerTransportFilter;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
+import io.grpc.protobuf.services.ProtoReflectionService;
+import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.RecvByteBufAllocator;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -50,6 +54,7 @@ public final class GrpcPort {
     private final @Nullable GrpcTls tls;
     private final GrpcConnections connections = new GrpcConnections();
     private final OpenCalls calls = new OpenCalls();
+    private final List<ServerTransportFilter> filters = new ArrayList<>();
     private BooleanSupplier isHolding = () -> false;
     private UnaryOperator<String> notice = _ -> "";
     private @Nullable Server server;
@@ -120,6 +125,19 @@ public final class GrpcPort {
         notice = text;
     }
 
+    /// Lets a service keep state for each connection. Call this before [#open].
+    public void addFilter(ServerTransportFilter filter) {
+        filters.add(filter);
+    }
+
+    /// Returns both versions of gRPC's reflection service.
+    @SuppressWarnings("deprecation") // Python's client knows only the older version.
+    public static List<ServerServiceDefinition> reflection() {
+        return List.of(
+                ProtoReflectionServiceV1.newInstance().bindService(),
+                ProtoReflectionService.newInstance().bindService());
+    }
+
     /// Opens the port. It serves all `services` by gRPC, and those in `json` also by HTTP/1.1
     /// through `gateway`.
     public void open(
@@ -165,6 +183,7 @@ public final class GrpcPort {
                         .maxConnectionIdle(10, TimeUnit.MINUTES)
                         .keepAliveTime(2, TimeUnit.HOURS)
                         .keepAliveTimeout(20, TimeUnit.SECONDS);
+        filters.forEach(builder::addTransportFilter);
         services.forEach(builder::addService);
         PortUnification.configure(
                 builder,

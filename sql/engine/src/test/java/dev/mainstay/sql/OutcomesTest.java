@@ -7,6 +7,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.TransactionManager;
+import dev.mainstay.sql.txn.store.TransactionStatus;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -129,6 +130,20 @@ class OutcomesTest {
 
         assertThat(client.ask(other, "select ha.outcome('k')")).startsWith("aborted");
         assertThat(ask("commit")).startsWith("! 40001 ");
+    }
+
+    @Test
+    void abortedIsFinal_forACommitThatWouldBeProposedAgain() {
+        ask("begin isolation level serializable; table payment");
+        ask("set local ha.idempotency_key = 'k'; insert into payment values (1)");
+        replica.beforeNextCommit(() -> {
+            assertThat(transactions.outcome("k")).isEqualTo(TransactionStatus.ABORTED);
+            passTime();
+            replica.passRecentBound();
+        });
+
+        assertThat(client.ask(session, "commit")).contains("! 40001 ");
+        assertThat(ask("select count(*) from payment")).isEqualTo("0");
     }
 
     @ParameterizedTest

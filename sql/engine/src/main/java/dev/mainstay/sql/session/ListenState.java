@@ -68,6 +68,10 @@ public final class ListenState implements NotificationChannels {
         sentBytes = total;
     }
 
+    boolean hasNotifications() {
+        return !sent.isEmpty();
+    }
+
     /// Sets a savepoint. Returns an action that undoes all later LISTEN, UNLISTEN and NOTIFY.
     public Runnable mark() {
         int changeCount = changes.size();

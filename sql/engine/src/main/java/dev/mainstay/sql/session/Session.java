@@ -66,6 +66,20 @@ public final class Session implements AutoCloseable {
         return context.block.state().letter();
     }
 
+    /// Returns whether a commit of the open transaction may write to the log.
+    public boolean hasChanges() {
+        return context.block.hasWritten()
+                || context.listening.hasNotifications()
+                || context.commits.attempt() != null;
+    }
+
+    /// Lets `ha.outcome` find the open transaction's commit under a new key, unless the transaction
+    /// has an `ha.idempotency_key`. The commit fails if `ha.outcome` has been asked about the key
+    /// before.
+    public void nameCommit(String key) {
+        context.commits.nameCommit(key);
+    }
+
     /// Handles a simple Query. Its statements form one transaction unless they contain transaction
     /// control.
     public void query(String text) {

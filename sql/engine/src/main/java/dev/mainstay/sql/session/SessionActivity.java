@@ -108,9 +108,16 @@ public final class SessionActivity {
                 query,
                 context.tracking.queryId(),
                 context.waitsFor(),
-                isRunning || context.login.address() == null
-                        ? context.waitEvent
-                        : WaitEvent.CLIENT_READ);
+                waitEvent());
+    }
+
+    private @Nullable WaitEvent waitEvent() {
+        if (context.client.isWriteBlocked()) {
+            return WaitEvent.CLIENT_WRITE;
+        }
+        return isRunning || context.login.address() == null
+                ? context.waitEvent
+                : WaitEvent.CLIENT_READ;
     }
 
     private String state(TransactionBlock.State block) {

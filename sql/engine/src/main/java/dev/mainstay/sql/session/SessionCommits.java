@@ -21,6 +21,9 @@ final class SessionCommits {
     /// The attempt under the transaction's idempotency key; see [#setIdempotencyKey].
     private @Nullable IdempotentAttempt attempt;
 
+    /// The attempt of [#nameCommit].
+    private @Nullable IdempotentAttempt named;
+
     private long committedLsn;
 
     /// Whether `committedLsn` may not cover the session's asynchronous commits yet.
@@ -50,13 +53,23 @@ final class SessionCommits {
         return attempt != null && attempt.isCommitted();
     }
 
+    void forgetAttempt() {
+        attempt = null;
+        named = null;
+    }
+
     /// Returns the attempt, or null if there is no key or ROLLBACK TO has undone its SET.
     @Nullable IdempotentAttempt attempt() {
         var current = attempt;
         return current != null
                         && current.key().equals(session.scoped(settings.get("ha.idempotency_key")))
                 ? current
-                : null;
+                : named;
+    }
+
+    /// See [Session#nameCommit].
+    void nameCommit(String key) {
+        named = transactions.firstAttempt(session.scoped(key));
     }
 
     /// @param asyncAuthor null for a synchronous commit

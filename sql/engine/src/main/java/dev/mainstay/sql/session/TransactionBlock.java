@@ -297,7 +297,7 @@ public final class TransactionBlock {
 
     private void forget() {
         timeout.stop();
-        context.commits.setIdempotencyKey("");
+        context.commits.forgetAttempt();
         context.failover.endTransaction();
         transaction = null;
         savepoints.clear();

@@ -13,7 +13,7 @@ import java.util.HashMap;
 import java.util.StringJoiner;
 
 /// A client of PostgreSQL's simple query protocol. JDBC will not do: it hides the command tags.
-final class PostgresConnection implements AutoCloseable {
+final class PostgresConnection implements ScratchServer.Client {
 
     private static final int PROTOCOL_VERSION = 3 << 16;
 
@@ -38,8 +38,8 @@ final class PostgresConnection implements AutoCloseable {
         var _ = exchange(startup.putInt(startup.capacity()).putInt(PROTOCOL_VERSION).put(fields));
     }
 
-    /// Returns the answer in the form of [Server.Connection#ask].
-    String ask(String sql) {
+    @Override
+    public String ask(String sql) {
         var text = (sql + "\0").getBytes(UTF_8);
         var query = ByteBuffer.allocate(5 + text.length);
         return exchange(query.put((byte) 'Q').putInt(4 + text.length).put(text));

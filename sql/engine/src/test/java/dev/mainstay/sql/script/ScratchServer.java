@@ -3,6 +3,8 @@ package dev.mainstay.sql.script;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.util.function.Supplier;
 
 /// A running server that exists only for scripts: the PostgreSQL of `bin/record-answers`, or a
 /// test's cluster. Opening it drops the database `postgres`, all other roles and all replication
@@ -31,6 +33,17 @@ public final class ScratchServer implements Server {
             end $$
             """;
 
+    /// A session of `postgres` in the database `postgres`, by any protocol.
+    public interface Client extends AutoCloseable {
+
+        /// See [Connection#ask].
+        String ask(String sql);
+
+        @Override
+        void close();
+    }
+
+    private Supplier<Client> clients;
     private final SocketAddress address;
     private final String options;
     private final String isBlocked;
@@ -51,6 +64,7 @@ public final class ScratchServer implements Server {
         this.address = address;
         this.options = options;
         this.isBlocked = isBlocked;
+        clients = () -> new PostgresConnection(address, "postgres", options);
         try (var admin = new PostgresConnection(address, "template1", options)) {
             run(admin, "drop database postgres with (force)");
             run(admin, "select pg_drop_replication_slot(slot_name) from pg_replication_slots");
@@ -58,6 +72,12 @@ public final class ScratchServer implements Server {
             run(admin, "alter role postgres reset all");
             run(admin, "create database postgres template template0");
         }
+    }
+
+    /// Runs the scripts' own sessions by another protocol.
+    public ScratchServer through(Supplier<Client> others) {
+        clients = others;
+        return this;
     }
 
     private static void run(PostgresConnection admin, String sql) {
@@ -69,7 +89,7 @@ public final class ScratchServer implements Server {
 
     @Override
     public Connection connect() {
-        var session = new PostgresConnection(address, "postgres", options);
+        var session = clients.get();
         var pid = session.ask("select pg_backend_pid()").lines().findFirst().orElseThrow();
         return new Connection() {
             @Override

@@ -31,6 +31,10 @@ import org.jspecify.annotations.Nullable;
 /// forgets a committed second one. So from the second attempt on, the number is stored in a counter
 /// before the attempt begins. Each commit expects its own number in the counter and writes it
 /// again, which keeps the counter as long as the outcome.
+///
+/// A commit that the log has refused may go on under the next number, but only if it raises the
+/// counter itself. [#outcome] raises the counter before it says "aborted", and so stops such a
+/// commit.
 final class IdempotentAttempts {
 
     private static final String PURPOSE = "ha.idempotency_key";
@@ -77,6 +81,30 @@ final class IdempotentAttempts {
         }
     }
 
+    static IdempotentAttempt first(String key) {
+        return new IdempotentAttempt(key, id(key, 1), false);
+    }
+
+    /// Returns the attempt under which a refused commit goes on, or null if it must fail.
+    @Nullable IdempotentAttempt renew(IdempotentAttempt refused) {
+        store.open(Recency.STRICT).close();
+        var status = store.status(refused.id());
+        if (status == TransactionStatus.ABORTED) {
+            return supersede(refused);
+        }
+        return status == TransactionStatus.COMMITTED ? null : refused;
+    }
+
+    /// Raises the counter past an aborted attempt, and returns the next attempt. Returns null if
+    /// somebody else has raised the counter.
+    private @Nullable IdempotentAttempt supersede(IdempotentAttempt aborted) {
+        var key = aborted.key();
+        var counter = counter(key);
+        return id(key, counter.number).equals(aborted.id()) && advance(counter, counter.number + 1)
+                ? new IdempotentAttempt(key, id(key, counter.number + 1), false)
+                : null;
+    }
+
     private boolean advance(Counter counter, int number) {
         var writes = List.of(counter.store(number));
         var effects = new Effects(store.newId(), writes, List.of(counter.unchanged));
@@ -110,8 +138,13 @@ final class IdempotentAttempts {
     /// Returns the final outcome of the attempts so far, and annuls an attempt that is still open.
     /// Returns null if the log has forgotten the outcome.
     @Nullable TransactionStatus outcome(String key) {
-        var last = next(key);
-        return last.isCommitted() ? TransactionStatus.COMMITTED : store.annul(last.id());
+        while (true) {
+            var last = next(key);
+            var status = last.isCommitted() ? TransactionStatus.COMMITTED : store.annul(last.id());
+            if (status != TransactionStatus.ABORTED || supersede(last) != null) {
+                return status;
+            }
+        }
     }
 
     /// Deletes a batch of the counters that are older than every outcome the log remembers. Called

@@ -194,8 +194,9 @@ final class TransactionCommit {
             ids.end(refused);
             return hasNew;
         }
-        attempt = attempts.next(attempt.key());
-        return !attempt.isCommitted();
+        var renewed = attempts.renew(attempt);
+        attempt = renewed == null ? attempt : renewed;
+        return renewed != null;
     }
 
     private SqlException conflict() {

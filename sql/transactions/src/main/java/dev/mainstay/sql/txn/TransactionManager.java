@@ -168,6 +168,12 @@ public final class TransactionManager {
         return attempts.next(key);
     }
 
+    /// Returns the attempt for a key that no transaction has had. Unlike [#attempt], it asks no
+    /// other node, and it cannot commit if [#outcome] has come first.
+    public IdempotentAttempt firstAttempt(String key) {
+        return IdempotentAttempts.first(key);
+    }
+
     /// Returns the outcome of the attempts made so far under an idempotency key, or null if the log
     /// has forgotten it. `aborted` is final: an attempt that is still open can no longer commit.
     public @Nullable TransactionStatus outcome(String key) {

@@ -4,6 +4,7 @@ package dev.mainstay.sql.error;
 /// lock.
 public enum WaitEvent {
     CLIENT_READ("Client", "ClientRead"),
+    CLIENT_WRITE("Client", "ClientWrite"),
     SLEEP("Timeout", "PgSleep"),
 
     /// A commit waits until a majority has it on disk.

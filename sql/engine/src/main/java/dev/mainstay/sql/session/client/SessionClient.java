@@ -57,6 +57,11 @@ public interface SessionClient {
         return true;
     }
 
+    /// Returns false if the protocol begins and ends the transaction, so that no statement may.
+    default boolean mayControlTransaction() {
+        return true;
+    }
+
     /// Sends EmptyQueryResponse.
     void completeEmpty();
 
@@ -71,6 +76,11 @@ public interface SessionClient {
     /// Returns whether bytes of the client have arrived that the session's thread has not read.
     /// Called by any thread; must not block.
     default boolean hasUnreadInput() {
+        return false;
+    }
+
+    /// Returns whether the session waits until the client reads. Called by any thread.
+    default boolean isWriteBlocked() {
         return false;
     }
 

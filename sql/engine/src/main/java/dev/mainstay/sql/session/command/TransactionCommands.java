@@ -28,6 +28,12 @@ final class TransactionCommands {
             default -> {}
         }
         var name = statement.savepointName();
+        if (name == null && !context.client.mayControlTransaction()) {
+            throw new SqlException(
+                    SqlState.INVALID_TRANSACTION_STATE,
+                    CommandTag.of(statement)
+                            + " cannot run in a transaction that the call commits");
+        }
         return switch (statement.kind()) {
             case BEGIN, START -> begin(statement);
             case COMMIT -> {
