@@ -66,8 +66,8 @@ final class ChangeQuery implements AutoCloseable {
         }
     }
 
-    void setInUse(boolean isInUse) {
-        watched.setInUse(isInUse);
+    WatchedConnection connection() {
+        return watched;
     }
 
     boolean isBegun() {

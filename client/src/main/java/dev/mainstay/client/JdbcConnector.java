@@ -79,6 +79,10 @@ final class JdbcConnector {
         }
     }
 
+    JdbcHosts hosts() {
+        return hosts;
+    }
+
     interface Question {
         @Nullable String ask(WatchedConnection connection) throws SQLException;
     }

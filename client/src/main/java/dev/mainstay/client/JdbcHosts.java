@@ -3,7 +3,10 @@ package dev.mainstay.client;
 import dev.mainstay.client.internal.Liveness;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.postgresql.hostchooser.GlobalHostStatusTracker;
@@ -14,11 +17,13 @@ import org.postgresql.util.HostSpec;
 /// itself tries the hosts in turn, and waits for a frozen one, whose kernel accepts connections.
 ///
 /// @param all empty if the hosts cannot be probed, or if the URL is that of another driver
-record JdbcHosts(String url, List<HostSpec> all) {
+/// @param avoidedUntil the hosts that answer but are of no use, each with a [System#nanoTime]
+record JdbcHosts(String url, List<HostSpec> all, Map<String, Long> avoidedUntil) {
 
     private static final Pattern HOSTS = Pattern.compile("(?<=^jdbc:postgresql://)[^/?]+");
     private static final Pattern HOST = Pattern.compile("(.+?)(?::([0-9]{1,5}))?");
     private static final String DEFAULT_PORT = "5432";
+    private static final long AVOIDED_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     static JdbcHosts of(String url) {
         var all = new ArrayList<HostSpec>();
@@ -34,7 +39,7 @@ record JdbcHosts(String url, List<HostSpec> all) {
                 }
             }
         }
-        return new JdbcHosts(url, List.copyOf(all));
+        return new JdbcHosts(url, List.copyOf(all), new ConcurrentHashMap<>());
     }
 
     static Liveness liveness(HostSpec host) {
@@ -45,9 +50,21 @@ record JdbcHosts(String url, List<HostSpec> all) {
         all.forEach(host -> liveness(host).probe());
     }
 
+    /// Treats a host like a silent one for a while. Returns false if no other host is left.
+    boolean avoid(HostSpec host) {
+        avoidedUntil.put(host.toString(), System.nanoTime() + AVOIDED_NANOS);
+        return !alternatives().isEmpty();
+    }
+
+    private boolean isUsable(HostSpec host) {
+        long now = System.nanoTime();
+        return !liveness(host).isSuspect()
+                && avoidedUntil.getOrDefault(host.toString(), now) - now <= 0;
+    }
+
     /// Returns the hosts to use if some hosts are silent and others are not, and otherwise none.
     List<HostSpec> alternatives() {
-        var others = all.stream().filter(host -> !liveness(host).isSuspect()).toList();
+        var others = all.stream().filter(this::isUsable).toList();
         return others.size() < all.size() ? others : List.of();
     }
 

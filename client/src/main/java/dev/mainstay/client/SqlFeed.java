@@ -38,6 +38,9 @@ public final class SqlFeed implements AutoCloseable {
     /// The time that calls have waited since a node last responded. Guarded by `turn`.
     private long outageNanos;
 
+    /// Guarded by `turn`.
+    private long stalenessCheckedAt = System.nanoTime();
+
     SqlFeed(JdbcConnector source, List<String> tables, String position) {
         this.source = source;
         this.tables = tables;
@@ -89,7 +92,7 @@ public final class SqlFeed implements AutoCloseable {
             return Optional.ofNullable(poll(deadline));
         } finally {
             if (query != null) {
-                query.setInUse(false);
+                query.connection().setInUse(false);
             }
             turn.unlock();
             if (isClosed) {
@@ -102,7 +105,7 @@ public final class SqlFeed implements AutoCloseable {
         long outageStart = System.nanoTime() - outageNanos;
         outageNanos = 0;
         for (int failures = 0; true; ) {
-            SqlFailures.checkInterrupt();
+            checkNotCancelled();
             long giveUp = outageStart + PATIENCE.toNanos();
             boolean wasConnected = query != null;
             // The end of a query that began before this call does not prove that there is nothing
@@ -130,7 +133,7 @@ public final class SqlFeed implements AutoCloseable {
     private void backOffOrThrow(SQLException e, int failures, long giveUp)
             throws SQLException, InterruptedException {
         closeQuery();
-        SqlFailures.checkInterrupt();
+        checkNotCancelled();
         if (SqlFailures.state(e).equals(PositionTooOldException.STATE)) {
             throw new PositionTooOldException(e);
         }
@@ -141,23 +144,34 @@ public final class SqlFeed implements AutoCloseable {
 
     /// Returns the next transaction, or null if the query ends without one.
     private @Nullable SqlCommit read(long deadline) throws SQLException, InterruptedException {
-        if (isClosed) {
-            throw new IllegalStateException("the feed is closed");
-        }
         var open = query;
         if (open == null) {
             open = new ChangeQuery(source.connect(deadline, () -> isClosed));
             query = open;
         }
-        open.setInUse(true);
+        open.connection().setInUse(true);
         if (!open.isBegun()) {
             long nanos = deadline - System.nanoTime();
             long millis = Math.max(0, Math.min(WAIT.toMillis(), nanos / 1_000_000));
             open.begin(position, tables, millis);
         }
         var commit = open.next();
+        boolean isIdle = commit == null && position.equals(open.position());
         position = open.position();
+        if (isIdle && System.nanoTime() - stalenessCheckedAt > WAIT.toNanos()) {
+            stalenessCheckedAt = System.nanoTime();
+            if (open.connection().discardIfStale(source.hosts())) {
+                closeQuery();
+            }
+        }
         return commit;
+    }
+
+    private void checkNotCancelled() throws InterruptedException {
+        SqlFailures.checkInterrupt();
+        if (isClosed) {
+            throw new IllegalStateException("the feed is closed");
+        }
     }
 
     private void closeQuery() {

@@ -78,7 +78,7 @@ public final class SqlTransactions {
                     throw e;
                 }
                 boolean isTransient = attempt.wasLost || SqlFailures.isTransient(e);
-                if (isTransient || e instanceof SQLException) {
+                if (isTransient || !SqlFailures.state(e).isEmpty()) {
                     SqlFailures.checkInterrupt();
                 }
                 if (!isTransient

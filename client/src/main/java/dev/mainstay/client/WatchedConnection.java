@@ -5,7 +5,10 @@ import dev.mainstay.client.internal.Threads;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.core.BaseConnection;
@@ -88,6 +91,23 @@ final class WatchedConnection implements AutoCloseable {
         }
     }
 
+    /// Ends the session if its node is cut off from the leader, and one of `hosts` may not be. Such
+    /// a node answers probes and queries, but gets no new commits. Returns true if it has ended.
+    boolean discardIfStale(JdbcHosts hosts) throws SQLException {
+        if (physical == null || hosts.all().size() < 2) {
+            return false;
+        }
+        boolean isStale;
+        try {
+            isStale = "true".equals(ask("SELECT (ha.staleness() > interval '3 s')::text"));
+        } catch (SQLException e) {
+            // The user may lack the privilege. A lost connection fails again below.
+            isStale = false;
+        }
+        connection.rollback();
+        return isStale && hosts.avoid(physical.getQueryExecutor().getHostSpec()) && abort();
+    }
+
     private void watch() {
         try {
             while (!released.await(
@@ -102,11 +122,8 @@ final class WatchedConnection implements AutoCloseable {
                 }
                 if (isNodeSilent()) {
                     abort();
-                } else if ((waiter.isInterrupted() || isCancelled.getAsBoolean())
-                        && abort()
-                        && physical != null) {
-                    // The statement would otherwise run on, and keep its locks.
-                    physical.getQueryExecutor().sendQueryCancel();
+                } else if (waiter.isInterrupted() || isCancelled.getAsBoolean()) {
+                    cancel();
                 }
             }
         } catch (InterruptedException | SQLException e) {
@@ -114,17 +131,32 @@ final class WatchedConnection implements AutoCloseable {
         }
     }
 
-    /// Closes the socket. Returns false if the connection was released before.
-    private boolean abort() throws SQLException {
-        synchronized (this) {
-            if (released.getCount() == 0) {
-                return false;
+    /// Cancels the statement, which would otherwise run on and keep its locks, and then aborts.
+    private synchronized void cancel() throws SQLException, InterruptedException {
+        if (physical != null && released.getCount() > 0) {
+            var request =
+                    new FutureTask<>(() -> {
+                        physical.cancelQuery();
+                        return true;
+                    });
+            Threads.start("mainstay-cancel", request);
+            try {
+                request.get(1, TimeUnit.SECONDS);
+            } catch (ExecutionException | TimeoutException e) {
+                // The node may be frozen.
             }
-            released.countDown();
-            // A pool that sees the next call fail replaces the connection.
-            (physical == null ? connection : physical).abort(Runnable::run);
-            return true;
         }
+        abort();
+    }
+
+    /// Closes the socket. Returns false if the connection was released before.
+    private synchronized boolean abort() throws SQLException {
+        if (released.getCount() == 0) {
+            return false;
+        }
+        released.countDown();
+        (physical == null ? connection : physical).abort(Runnable::run);
+        return true;
     }
 
     /// Rolls back what is open, and returns the connection as it was. Errors are ignored, because
@@ -135,12 +167,13 @@ final class WatchedConnection implements AutoCloseable {
         try (connection) {
             try {
                 connection.rollback();
-                connection.setAutoCommit(hadAutoCommit);
             } finally {
                 synchronized (this) {
                     released.countDown();
                 }
             }
+            // This sends nothing. It fails after an abort, and the pool then drops the connection.
+            connection.setAutoCommit(hadAutoCommit);
         } catch (SQLException e) {
             // The connection is lost, and its transaction with it.
         }

@@ -4,7 +4,6 @@ import dev.mainstay.client.internal.Liveness;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -67,10 +66,7 @@ final class MovingSession {
         // This answers pgjdbc's startup packet: no password is needed, and any key may cancel.
         released.add(Message.of('R', new byte[4]));
         showParameters();
-        released.add(
-                Message.of(
-                        'S',
-                        (Liveness.MOVES_BY_ITSELF + "\0on\0").getBytes(StandardCharsets.UTF_8)));
+        released.add(Message.ofStrings('S', Liveness.MOVES_BY_ITSELF, "on"));
         released.add(Message.of('K', ByteBuffer.allocate(8).putInt(first.processId()).array()));
         released.add(Message.ready('I'));
     }

@@ -139,11 +139,36 @@ class SdkJdbcTest {
     }
 
     @Test
-    void anInterrupt_endsAStatement_onTheNodeToo() throws SQLException {
+    @Tag("long")
+    @Tag("release")
+    @Tag("clients")
+    void aFeed_leavesAFollowerThatIsCutOffFromTheLeader() throws Exception {
+        var follower = new MemoryReplica(replica);
+        try (var first = DevServer.open(0, follower);
+                var feed =
+                        SqlChanges.over(
+                                        url.replace("//", "//127.0.0.1:" + first.port() + ",")
+                                                + "&ApplicationName=feed")
+                                .fromNow()) {
+            var atLeader = "pg_stat_activity where application_name = 'feed'";
+            assertThat(feed.next(Duration.ofSeconds(2))).isEmpty();
+            assertThat(count(atLeader)).isZero();
+
+            follower.stalenessMillis = 60_000;
+
+            Await.until(() -> feed.next(Duration.ofMillis(100)).isEmpty() && count(atLeader) == 1);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"postgresql", "mainstay"})
+    void anInterrupt_endsAStatement_onTheNodeToo(String driver) throws SQLException {
+        var over =
+                SqlTransactions.over(url.replace("postgresql", driver) + "&discoverMembers=false");
         var sleepers = "pg_stat_activity where state = 'active' and query like 'select pg_sleep%'";
         var work =
-                new FutureTask<>(() ->
-                        transactions.inTransaction(c -> run(c, INSERT + ";select pg_sleep(600)")));
+                new FutureTask<>(
+                        () -> over.inTransaction(c -> run(c, INSERT + ";select pg_sleep(600)")));
         var thread = Thread.ofPlatform().daemon().start(work);
         Await.until(() -> count(sleepers) == 1);
 

@@ -106,7 +106,7 @@ public record OneNodeCluster(
 
     @Override
     public long stalenessMillis() {
-        return 1;
+        return replica.stalenessMillis;
     }
 
     @Override

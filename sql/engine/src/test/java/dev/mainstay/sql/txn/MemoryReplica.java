@@ -68,6 +68,9 @@ import org.jspecify.annotations.Nullable;
 /// One node without a log: the real store in memory, to which each commit is applied at once.
 public final class MemoryReplica implements ReplicatedStore {
 
+    /// What `ha.staleness()` shows. Written by tests.
+    public volatile long stalenessMillis = 1;
+
     private static final int FOLD_KEYS = 1_000;
 
     /// The test's thread writes it.
