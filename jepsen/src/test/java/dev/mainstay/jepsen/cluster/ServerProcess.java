@@ -88,6 +88,10 @@ final class ServerProcess {
         return folder.resolve("data");
     }
 
+    String sqlAddress() {
+        return "127.0.0.1:" + port;
+    }
+
     String grpcAddress() {
         return "127.0.0.1:" + (port + GRPC);
     }
