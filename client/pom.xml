@@ -14,6 +14,10 @@
     <dependency><groupId>dev.mainstay</groupId><artifactId>client-proto</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-api</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId></dependency>
+    <dependency>
+      <groupId>io.grpc</groupId><artifactId>grpc-protobuf</artifactId>
+      <exclusions><exclusion><groupId>com.google.api.grpc</groupId><artifactId>proto-google-common-protos</artifactId></exclusion></exclusions>
+    </dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-common</artifactId></dependency>

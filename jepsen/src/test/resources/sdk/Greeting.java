@@ -18,7 +18,8 @@ class Greeting {
             database.put("greeting", "hello");
             System.out.println(database.get("greeting").value().orElseThrow().text());
         }
-        try (var connection = DriverManager.getConnection(arguments[2]); var rows = connection.createStatement().executeQuery("select 'world'")) {
+        try (var connection = DriverManager.getConnection(arguments[2]);
+                var rows = connection.createStatement().executeQuery("select 'world'")) {
             rows.next();
             System.out.println(rows.getString(1));
         }

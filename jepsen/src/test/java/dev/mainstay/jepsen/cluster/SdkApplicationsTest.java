@@ -89,7 +89,8 @@ class SdkApplicationsTest {
     }
 
     private static String url(String database) {
-        return "jdbc:mainstay://%s/%s?user=postgres&sslmode=require".formatted(node.sqlAddress(), database);
+        return "jdbc:mainstay://%s/%s?user=postgres&sslmode=require"
+                .formatted(node.sqlAddress(), database);
     }
 
     private static void assertGreets(String... options) throws IOException {
@@ -98,7 +99,8 @@ class SdkApplicationsTest {
                                 List.of(options),
                                 PROGRAMS + "/Greeting.java",
                                 node.grpcAddress(),
-                                folder.toString(), url("postgres")))
+                                folder.toString(),
+                                url("postgres")))
                 .isEqualTo("hello\nworld\n");
     }
 
