@@ -4,6 +4,7 @@ import dev.mainstay.client.internal.Liveness;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
 /// Closes the sessions that wait for a silent node, or beyond their deadline. A socket's own
@@ -12,18 +13,18 @@ import java.util.concurrent.locks.LockSupport;
 final class Watchdog {
 
     private static final Set<NodeSession> SESSIONS = ConcurrentHashMap.newKeySet();
-    private static boolean isRunning;
+    private static final AtomicBoolean IS_RUNNING = new AtomicBoolean();
 
     private Watchdog() {}
 
     static synchronized void watch(NodeSession session) {
         SESSIONS.add(session);
-        if (!isRunning) {
+        if (!IS_RUNNING.get()) {
             // A platform thread, so that an application's blocked virtual threads cannot delay it.
             var thread = new Thread(Watchdog::run, "mainstay-jdbc-watchdog");
             thread.setDaemon(true);
             thread.start();
-            isRunning = true;
+            IS_RUNNING.set(true);
         }
     }
 
@@ -41,7 +42,7 @@ final class Watchdog {
     }
 
     private static synchronized boolean goesOn() {
-        isRunning = !SESSIONS.isEmpty();
-        return isRunning;
+        IS_RUNNING.set(!SESSIONS.isEmpty());
+        return IS_RUNNING.get();
     }
 }

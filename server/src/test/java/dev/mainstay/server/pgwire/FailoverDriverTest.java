@@ -337,6 +337,28 @@ class FailoverDriverTest {
     }
 
     @Test
+    void aReplay_getsTheLocksOfItsLostSession() throws Exception {
+        try (var second = new CuttingProxy(server.port());
+                var on = connect(proxy.address() + "," + second.address(), "")) {
+            on.setAutoCommit(false);
+            answer(on, "UPDATE t SET n = n + 1");
+            (second.roundTrips.get() > 0 ? second : proxy).freeze();
+
+            var commit = new FutureTask<>(() -> answer(on, "COMMIT"));
+            Thread.startVirtualThread(commit);
+            Await.until(
+                    "the commit ends",
+                    () -> {
+                        sessions.runWatchdog();
+                        return commit.isDone();
+                    });
+
+            assertThat(commit.get()).isEmpty();
+            assertThat(answer(other, "SELECT n FROM t")).isEqualTo("1");
+        }
+    }
+
+    @Test
     void badUrls_areRefusedWithTheCause() {
         for (var more :
                 List.of(
