@@ -35,11 +35,13 @@ final class Connector {
     /// Opens a session on any node that knows a leader, and waits for one until the deadline.
     NodeSession open(boolean wantsFollower, Deadline deadline) throws SQLException {
         var failure = new SQLException("no node has answered in time", "08001");
+        int timeouts = 0;
         while (!deadline.hasPassed() && !isClosed && !Thread.currentThread().isInterrupted()) {
             String standby = null;
             for (var address : members.candidates(wantsFollower)) {
+                var share = deadline.share(timeouts);
                 try {
-                    var session = open(address, deadline);
+                    var session = open(address, share);
                     if (!cluster.isEmpty() || !session.report.isReadOnly()) {
                         return adopt(session);
                     }
@@ -49,6 +51,7 @@ final class Connector {
                     if (!isOfOneNode(e)) {
                         throw e;
                     }
+                    timeouts += share.hasPassed() ? 1 : 0;
                     failure = e;
                 }
             }
@@ -58,6 +61,7 @@ final class Connector {
             // Wrong hosts and a full cluster are reported at once.
             var state = failure.getSQLState();
             if (cluster.isEmpty()
+                    && timeouts == 0
                     && !"57P03".equals(state)
                     && (!members.isKnown() || "53300".equals(state))) {
                 break;

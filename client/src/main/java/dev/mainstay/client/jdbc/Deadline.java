@@ -9,6 +9,13 @@ record Deadline(long nanos) {
         return new Deadline(System.nanoTime() + time.toNanos());
     }
 
+    /// Returns the deadline of one attempt, so that a slow node leaves time for the others. Later
+    /// attempts get more, because all nodes may be slow.
+    Deadline share(int earlierTimeouts) {
+        var own = in(Duration.ofSeconds(3L << Math.min(earlierTimeouts, 8)));
+        return own.nanos - nanos < 0 ? own : this;
+    }
+
     boolean hasPassed() {
         return System.nanoTime() - nanos >= 0;
     }

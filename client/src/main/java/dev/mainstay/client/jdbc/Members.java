@@ -72,6 +72,12 @@ final class Members {
                 report.cluster.equals(newest.cluster)
                         ? report.term >= newest.term && !report.leader.isEmpty()
                         : !report.isReadOnly || newest.isReadOnly;
+        if (isNewer && report.term > newest.term) {
+            // A node that has just won an election is back.
+            failedNanos
+                    .keySet()
+                    .removeIf(one -> advertised.getOrDefault(one, one).equals(report.leader));
+        }
         if (isNewer) {
             newest = report;
         }

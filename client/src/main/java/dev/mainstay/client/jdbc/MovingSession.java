@@ -358,8 +358,9 @@ final class MovingSession {
     }
 
     private List<byte[]> fence(NodeSession lost, Deadline deadline) throws SQLException {
-        while (true) {
+        for (int attempts = 0; ; attempts++) {
             var next = connect(deadline);
+            next.deadline = deadline.share(attempts);
             try {
                 return next.call(Message.failover('F', lost.id));
             } catch (IOException | SQLException e) {
