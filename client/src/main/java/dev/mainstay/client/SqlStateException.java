@@ -102,6 +102,7 @@ public final class SqlStateException extends MainstayException {
 
     /// Returns whether a commit that has failed with this error may still take effect.
     boolean leavesCommitInDoubt() {
-        return report.getSeverity().isEmpty() || sqlState().matches("(08|57|58|XX)...|53200");
+        return !report.getSeverity().equals("ERROR")
+                || sqlState().matches("(08|57|58|XX)...|53200");
     }
 }

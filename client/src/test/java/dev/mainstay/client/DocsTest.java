@@ -22,10 +22,17 @@ class DocsTest {
     @TempDir Path folder;
 
     @ParameterizedTest
-    @ValueSource(strings = {"docs/reference/sdk.md", "docs/reference/jdbc.md", "client/DESIGN.md"})
+    @ValueSource(
+            strings = {
+                "docs/reference/sdk.md",
+                "docs/reference/jdbc.md",
+                "docs/sql-over-grpc.md",
+                "client/DESIGN.md"
+            })
     void examples_compileAsTheyStand(String page) throws IOException, URISyntaxException {
         var examples = EXAMPLE.matcher(Files.readString(Path.of("..", page)));
         var source = new StringBuilder("import dev.mainstay.client.*;\n");
+        source.append("import java.util.List;\n");
         source.append("import java.nio.file.*;\nimport java.time.Duration;\nclass Examples {\n");
         int count = 0;
         while (examples.find()) {

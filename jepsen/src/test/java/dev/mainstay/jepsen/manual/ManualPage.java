@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 /// - A `java` block that quotes the test of `client/example` is skipped: the gate runs that test.
 /// - A block after `<!-- file: NAME -->` is saved as that file.
 /// - A block after `<!-- not run: REASON -->` is skipped.
-/// - A `java` block of `reference/sdk.md` is skipped: the SDK's `DocsTest` compiles it.
+/// - A `java` block of a page about the SDK is skipped: the SDK's `DocsTest` compiles it.
 ///
 /// Any other block is an error. A command must exit with 0 unless its comment ends in `fails`. A
 /// command whose comment begins with `repeat until` is repeated until it behaves as shown.
@@ -86,7 +86,8 @@ record ManualPage(String name, String text) {
     }
 
     private boolean isCompiled(String language) {
-        return language.equals("java") && name.equals("docs/reference/sdk.md");
+        return language.equals("java")
+                && name.matches("docs/(reference/sdk|reference/jdbc|sql-over-grpc)\\.md");
     }
 
     private List<RunCommand> commands(String language, String content) {

@@ -71,7 +71,7 @@ final class CallSession {
                 return;
             }
         } catch (SqlException refusal) {
-            stream.fail(refusal);
+            stream.close(stream.report(refusal));
             return;
         }
         if (!node.port().tryStart(this::run)) {
@@ -111,18 +111,22 @@ final class CallSession {
 
     private void run() {
         working.lock();
+        var status = Status.INTERNAL;
         try {
-            var status = serve();
-            if (status != null) {
-                finish(() -> stream.close(status));
-            }
+            status = serve();
         } catch (SqlException e) {
-            finish(() -> stream.fail(e));
+            status = stream.report(e);
         } catch (RuntimeException | Error e) {
             LOG.error("a SQL client's call failed", e);
-            finish(() -> stream.fail(SqlException.of(e)));
+            status = stream.report(SqlException.of(e));
         } finally {
-            working.unlock();
+            try {
+                if (status != null) {
+                    finish(status);
+                }
+            } finally {
+                working.unlock();
+            }
         }
     }
 
@@ -211,7 +215,7 @@ final class CallSession {
 
     /// Closes the session before the call, so that the client's next call finds its locks and its
     /// connection slot free.
-    private void finish(Runnable closeCall) {
+    private void finish(Status status) {
         try {
             writer.closeSession();
         } catch (RuntimeException | Error e) {
@@ -219,7 +223,7 @@ final class CallSession {
         }
         stream.releaseMemory();
         try {
-            closeCall.run();
+            stream.close(status);
         } finally {
             service.forget(this);
         }

@@ -217,14 +217,14 @@ final class CallStream extends ServerCall.Listener<byte[]> {
         return true;
     }
 
-    /// Reports the error that ends the session, and ends the call. Does not wait.
-    void fail(SqlException error) {
+    /// Reports the error that ends the session, and returns the call's status. Does not wait.
+    Status report(SqlException error) {
         write(
                 SqlResponse.newBuilder()
                         .setError(SqlReports.of("FATAL", error))
                         .setDone(SqlDone.getDefaultInstance())
                         .build());
-        close(SqlReports.status(error));
+        return SqlReports.status(error);
     }
 
     void close(Status status) {
