@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -83,11 +84,12 @@ class RoutedScriptsTest {
         assertPlaysAsRecorded(RESOURCES.resolve(file));
     }
 
-    /// Returns the files whose path contains the system property `script`.
+    /// Returns the files whose path matches the regular expression in the system property `script`.
     static List<Path> files() throws IOException {
         var files = new ArrayList<>(Script.find(RESOURCES.resolve("scripts")));
         files.addAll(Script.find(RESOURCES.resolve("isolation")));
-        files.removeIf(file -> !file.toString().contains(System.getProperty("script", "")));
+        var wanted = Pattern.compile(System.getProperty("script", ""));
+        files.removeIf(file -> !wanted.matcher(file.toString()).find());
         return files;
     }
 
