@@ -24,6 +24,7 @@ class DocsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
+                "README.md",
                 "docs/reference/sdk.md",
                 "docs/reference/jdbc.md",
                 "docs/sql-over-grpc.md",

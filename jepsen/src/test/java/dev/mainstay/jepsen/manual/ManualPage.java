@@ -87,7 +87,7 @@ record ManualPage(String name, String text) {
 
     private boolean isCompiled(String language) {
         return language.equals("java")
-                && name.matches("docs/(reference/sdk|reference/jdbc|sql-over-grpc)\\.md");
+                && name.matches("README.md|docs/(reference/sdk|reference/jdbc|sql-over-grpc)\\.md");
     }
 
     private List<RunCommand> commands(String language, String content) {
