@@ -42,6 +42,7 @@ release_short() {
   local step rc=0
   for step in build modules blackbox checks; do "short_$step" || rc=1; done
   check convicts stale-follower-read
+  check convicts replay-ignores-results
   return $rc
 }
 

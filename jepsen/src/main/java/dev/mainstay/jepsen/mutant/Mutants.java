@@ -1,11 +1,16 @@
 package dev.mainstay.jepsen.mutant;
 
+import dev.mainstay.client.jdbc.MainstayDriver;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.net.URI;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Driver;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -71,8 +76,12 @@ public final class Mutants {
     /// has built, which must be those of the present sources.
     public void compile(PlantedBug mutant, Path into) throws IOException, CannotPlantException {
         var jars = new ArrayList<Path>();
-        jars.addAll(list(home.resolve(JARS), ".jar"));
-        jars.addAll(list(home.resolve(LIBRARIES), ".jar"));
+        if (mutant.isInDriver()) {
+            jars.addAll(ownClassPath());
+        } else {
+            jars.addAll(list(home.resolve(JARS), ".jar"));
+            jars.addAll(list(home.resolve(LIBRARIES), ".jar"));
+        }
         if (jars.isEmpty()) {
             throw new CannotPlantException(
                     "no jars in " + home.resolve(JARS) + ": bin/mainstay builds them");
@@ -81,6 +90,31 @@ public final class Mutants {
         edited(mutant).forEach((file, text) -> sources.add(new Source(file, text)));
         Files.createDirectories(into);
         compile(mutant, sources, jars, into);
+    }
+
+    /// Loads a second copy of the JDBC driver, with the classes that [#compile] has written. The
+    /// copy gets its own pgjdbc, which looks up classes of the driver by name.
+    public static Driver loadDriver(Path classes) throws IOException {
+        var urls = new ArrayList<>(List.of(classes.toUri().toURL()));
+        for (var entry : ownClassPath()) {
+            urls.add(entry.toUri().toURL());
+        }
+        var loader =
+                new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+        try {
+            return loader.loadClass(MainstayDriver.class.getName())
+                    .asSubclass(Driver.class)
+                    .getConstructor()
+                    .newInstance();
+        } catch (ReflectiveOperationException e) {
+            throw new IOException("cannot load the driver from " + classes, e);
+        }
+    }
+
+    private static List<Path> ownClassPath() {
+        return Arrays.stream(System.getProperty("java.class.path").split(":", -1))
+                .map(Path::of)
+                .toList();
     }
 
     /// Returns the edited text of each source that the mutant touches, by its path in the checkout.

@@ -30,4 +30,9 @@ public record PlantedBug(
         settings = Map.copyOf(settings);
         edits = List.copyOf(edits);
     }
+
+    /// Returns whether the bug is in the JDBC driver, and so in the clients' JVM.
+    public boolean isInDriver() {
+        return edits.stream().anyMatch(edit -> edit.file().contains("/client/jdbc/"));
+    }
 }

@@ -60,10 +60,7 @@ enum FailureKind {
         if (WAIT.matcher(problem).find()) {
             return MISSING_PROGRESS;
         }
-        // The schedule reports a node's misbehaviour during a fault as "under FAULT, …".
-        return problem.startsWith("under ") || problem.endsWith("does not run")
-                ? NODE_FAILURE
-                : NOT_JUDGED;
+        return problem.endsWith("does not run") ? NODE_FAILURE : NOT_JUDGED;
     }
 
     /// Lists each kind that occurs with its anomalies, such as `wrong answer: G1a, stale-read; not

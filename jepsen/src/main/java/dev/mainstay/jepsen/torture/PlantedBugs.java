@@ -3,6 +3,7 @@ package dev.mainstay.jepsen.torture;
 import dev.mainstay.jepsen.mutant.CannotPlantException;
 import dev.mainstay.jepsen.mutant.Mutants;
 import dev.mainstay.jepsen.mutant.PlantedBug;
+import dev.mainstay.jepsen.workload.Workload;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -35,6 +36,12 @@ final class PlantedBugs {
                 names.isEmpty()
                         ? "no mutant '%s': there are none in a release".formatted(name)
                         : "no mutant '%s'; there are %s".formatted(name, String.join(", ", names)));
+    }
+
+    /// Returns the workloads with the JDBC driver that was compiled into `classes`.
+    static List<Workload> withDriver(List<Workload> workloads, Path classes) throws IOException {
+        var driver = Mutants.loadDriver(classes);
+        return workloads.stream().map(workload -> workload.withDriver(driver)).toList();
     }
 
     static void compile(PlantedBug mutant, Path into) throws IOException, Refused {

@@ -121,8 +121,10 @@ final class RunDriver {
                 var clients = Clients.connect(endpoints(), task.timing().call())) {
             var recorder = Recorder.forgetful(writer.andThen(tally));
             var site = clients.site(recorder, task, arena);
-            try (var looking =
-                    new NodeMonitor(arena, recorder, tally, folder.resolve(RunFiles.SIGHTINGS))) {
+            try (var _ = new DriverLog(folder, recorder);
+                    var looking =
+                            new NodeMonitor(
+                                    arena, recorder, tally, folder.resolve(RunFiles.SIGHTINGS))) {
                 monitor = looking;
                 looking.start();
                 var left = attack(recorder, site);

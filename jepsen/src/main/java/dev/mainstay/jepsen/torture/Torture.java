@@ -124,7 +124,11 @@ final class Torture {
             var classes = options.folder().resolve("mutant");
             build();
             PlantedBugs.compile(options.mutant().get(), classes);
-            plan.classPathPrefix(classes);
+            if (options.mutant().get().isInDriver()) {
+                workloads = PlantedBugs.withDriver(workloads, classes);
+            } else {
+                plan.classPathPrefix(classes);
+            }
         }
         out.println("starting %d nodes".formatted(nodes()));
         plan.ifItCannotStart(arena -> {

@@ -1,6 +1,7 @@
 package dev.mainstay.jepsen.workload;
 
 import dev.mainstay.jepsen.checker.Checker;
+import java.sql.Driver;
 import java.util.List;
 
 /// A pattern of client operations, together with its checkers.
@@ -42,6 +43,11 @@ public interface Workload {
 
     /// Returns a variant for a shared cluster, which does nothing that other users could notice.
     default Workload harmless() {
+        return this;
+    }
+
+    /// Returns a variant that uses this copy of Mainstay's JDBC driver, which has a planted bug.
+    default Workload withDriver(Driver driver) {
         return this;
     }
 

@@ -1,5 +1,6 @@
 package dev.mainstay.jepsen.workload;
 
+import dev.mainstay.client.jdbc.MainstayDriver;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +39,9 @@ public final class Workloads {
                         SqlFreshWorkload::new,
                         SqlHotRowWorkload::new,
                         AdvisoryLockWorkload::new,
+                        () -> ListRewriteWorkload.throughDriver(MainstayDriver::new),
+                        () -> new DriverSessionWorkload(MainstayDriver::new),
+                        ListRewriteWorkload::overGrpc,
                         () -> new ProgressWorkload(0),
                         LogicalWorkload::new,
                         ArchiveWorkload::new,

@@ -33,6 +33,7 @@ class MutantsTest {
                         "stale-version-cache",
                         "lock-table-ignores-holder",
                         "decoder-skips-deletes",
+                        "replay-ignores-results",
                         "leader-ignores-old-lease",
                         "commit-ignores-lease-holder");
     }

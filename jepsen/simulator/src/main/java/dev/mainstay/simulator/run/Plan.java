@@ -82,6 +82,8 @@ record Plan(
     private static List<String> workloads(RandomGenerator random) {
         var names = new ArrayList<>(Workloads.defaults());
         names.removeAll(List.of(Workloads.ARCHIVE, "progress"));
+        // A further name would change the plan of every recorded seed.
+        names.removeAll(List.of("sql-driver", "sql-driver-session", "sql-grpc"));
         names.add("sql-large");
         // Each seed has one or two of the workloads for the protocols that keep state in memory.
         var chosen =
