@@ -78,14 +78,13 @@ public final class SqlServer implements AutoCloseable {
     private SqlServer(
             Gateway gateway,
             AsyncCommitTracker asyncCommits,
-            TransactionManager transactions,
             Sessions sessions,
             PgPort port,
             SqlService grpc,
             SqlUpkeep upkeep) {
         this.gateway = gateway;
         this.asyncCommits = asyncCommits;
-        this.transactions = transactions;
+        this.transactions = sessions.transactions();
         this.sessions = sessions;
         this.port = port;
         this.grpc = grpc;
@@ -168,15 +167,8 @@ public final class SqlServer implements AutoCloseable {
         port.setConnectionWaits(store::admit, leaderWait::await);
         var analyze = engine.autoAnalyze(sessions, catalogs);
         var upkeep = new SqlUpkeep(gateway, formats, transactions, cluster, sessions, analyze);
-        var server =
-                new SqlServer(
-                        gateway,
-                        asyncCommits,
-                        transactions,
-                        sessions,
-                        port,
-                        dependencies.grpc,
-                        upkeep);
+        var grpc = dependencies.grpc;
+        var server = new SqlServer(gateway, asyncCommits, sessions, port, grpc, upkeep);
         upkeep.addJobs(jobs, eventLog, dependencies, identity);
         upkeep.addVectorJob(jobs, engine, identity, config.raft().diskReserveBytes());
         jobs.everywhere("compare digests", digestCheck::runUpkeep).mayRunLong();
