@@ -17,7 +17,9 @@ import java.util.stream.Collectors;
 /// started its last node. Each command limits its own time. Not thread-safe.
 final class ClusterShell implements AutoCloseable {
 
-    /// The trap has an action, because the nodes would inherit signals that are ignored.
+    /// The trap has an action, because the nodes would inherit signals that are ignored. `destroy`
+    /// fails if an aborted build has deleted the command or the working directory. The shell then
+    /// kills the nodes itself, but no other process that has got the id of a node.
     private static final String SCRIPT =
             """
             mainstay=$1 folder=$2
@@ -25,12 +27,19 @@ final class ClusterShell implements AutoCloseable {
             cluster() {
               "$mainstay" cluster "$@" --dir "$folder/cluster" </dev/null >"$folder/output" 2>&1
             }
+            kill_nodes() {
+              for file in "$folder"/cluster/n*/pid; do
+                read -r pid rest <"$file" || continue
+                { cat "/proc/$pid/cmdline" || ps -ww -o args= -p "$pid"; } |
+                  grep -qF "${folder##*/}" && kill -9 "$pid"
+              done
+            }
             while read -r words; do
               eval "cluster $words"
               echo $?
             done
-            [ ! -f "$folder/cluster/cluster.json" ] || cluster destroy || exit
-            rm -r "$folder"
+            [ ! -f "$folder/cluster/cluster.json" ] || cluster destroy || kill_nodes
+            rm -r "$folder" || { sleep 1 && rm -r "$folder"; }
             """;
 
     private static final String SETSID = "/usr/bin/setsid";
@@ -97,7 +106,7 @@ final class ClusterShell implements AutoCloseable {
         try {
             shell.getOutputStream().close();
             if (shell.onExit().join().exitValue() != 0) {
-                throw new IllegalStateException("cannot destroy " + folder + ":\n" + output());
+                throw new IllegalStateException("cannot delete " + folder);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -111,6 +111,34 @@ class LifecycleTest {
         assertThat(verbs()).containsExactly("start", "destroy");
     }
 
+    @Test
+    void nodesAreKilled_evenIfTheCommandIsGone_butNoOtherProcess() throws Exception {
+        var cluster = MainstayCluster.builder().command(command).build();
+        cluster.beforeAll(context("class"));
+        var node = startAs("n0", temporaryFolder().toString());
+        var other = startAs("n1", "another program");
+        try {
+            Files.delete(command);
+
+            cluster.afterAll(context("class"));
+
+            Await.until(() -> !node.isAlive());
+            assertThat(other.isAlive()).isTrue();
+            assertThat(temporaryFolder()).doesNotExist();
+        } finally {
+            node.destroy();
+            other.destroy();
+        }
+    }
+
+    /// Starts a process that waits, and writes its id into the node's folder.
+    private Process startAs(String node, String argument) throws IOException {
+        var process = new ProcessBuilder("sh", "-c", "read line", argument).start();
+        var home = Files.createDirectory(temporaryFolder().resolve("cluster/" + node));
+        Files.writeString(home.resolve("pid"), process.pid() + " birth\n");
+        return process;
+    }
+
     static final class StartingJvm {
         public static void main(String[] arguments) {
             System.out.println(new MainstayCluster().jdbcUrl());
