@@ -41,6 +41,10 @@ record Plan(
     /// How much faster one clock may run than another, as the manual states it.
     static final int DRIFT_PERCENT = 25;
 
+    /// The workloads of our JDBC driver and of SQL over gRPC.
+    private static final List<String> OWN_CLIENTS =
+            List.of("sql-driver", "sql-driver-session", "sql-grpc");
+
     static Plan of(long seed) {
         var random = new SplittableRandom(seed);
         int slowest = pick(random, 100, 100 * 100 / (100 + DRIFT_PERCENT));
@@ -56,7 +60,7 @@ record Plan(
                 tinyPercent,
                 Duration.ofNanos(pick(random, 50_000, 500_000, 3_000_000)),
                 Duration.ofNanos(pick(random, 20_000, 200_000, 1_000_000)),
-                hasSites ? List.of(TwoSites.NAME) : workloads(random.split()),
+                hasSites ? List.of(TwoSites.NAME) : workloads(random.split(), seed % 10 == 7),
                 pick(random, 10, 20, 40),
                 hasSites ? siteFaults(random.split()) : faults(random.split()));
     }
@@ -79,11 +83,11 @@ record Plan(
                         "log.kept_entries", pick(random, "0", "50", "50000")));
     }
 
-    private static List<String> workloads(RandomGenerator random) {
+    private static List<String> workloads(RandomGenerator random, boolean hasOwnClients) {
         var names = new ArrayList<>(Workloads.defaults());
         names.removeAll(List.of(Workloads.ARCHIVE, "progress"));
         // A further name would change the plan of every recorded seed.
-        names.removeAll(List.of("sql-driver", "sql-driver-session", "sql-grpc"));
+        names.removeAll(OWN_CLIENTS);
         names.add("sql-large");
         // Each seed has one or two of the workloads for the protocols that keep state in memory.
         var chosen =
@@ -100,6 +104,9 @@ record Plan(
                             "sql-advisory",
                             "sql-hot-row",
                             "logical"));
+        }
+        if (hasOwnClients) {
+            chosen.addAll(OWN_CLIENTS);
         }
         return List.copyOf(chosen);
     }
