@@ -5,15 +5,17 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// What pgjdbc has sent in one go, and what it has been shown of the answer. The exchange ends when
 /// each Sync, Query and FunctionCall has had its ReadyForQuery.
 ///
 /// An answer is held back until it is whole, because what nobody has seen need not come out the
-/// same in a replay.
+/// same in a replay. Notices are passed on at once, but count as shown only with the rest.
 final class Exchange {
 
     /// The most bytes of requests that are kept for a transaction's replay.
@@ -30,6 +32,9 @@ final class Exchange {
     boolean isRepeated;
 
     int recoveries;
+
+    /// Set by any thread.
+    volatile boolean isCancelled;
 
     /// Null if the request is too large.
     private @Nullable ByteArrayOutputStream request = new ByteArrayOutputStream();
@@ -50,6 +55,14 @@ final class Exchange {
     private long heldBytes;
 
     private final Shown shown = new Shown();
+    private final Consumer<Message> notices;
+
+    /// The notices of lost answers, which a replay does not pass on again.
+    private final List<Message> lostNotices = new ArrayList<>();
+
+    Exchange(Consumer<Message> notices) {
+        this.notices = notices;
+    }
 
     /// The messages of an answer, as a count and a digest.
     static final class Shown {
@@ -118,21 +131,30 @@ final class Exchange {
 
     /// Holds a message back, and returns whether the held messages must be shown now.
     boolean hold(Message message) {
+        if (message.type() == 'N') {
+            passOn(message);
+        }
         held.add(message);
         heldBytes += message.bytes().length;
         heldReadies += message.type() == 'Z' ? 1 : 0;
         return heldReadies >= unanswered()
                 || heldBytes > HELD_BYTES_MAX
                 || message.type() == 'G'
-                || message.type() == 'N'
                 // The client of a COPY looks for an error while it sends.
                 || (message.type() == 'E' && shown.messages > 0);
     }
 
-    /// Returns the held messages, which count as shown from now on.
+    private void passOn(Message notice) {
+        if (lostNotices.isEmpty()
+                || !Arrays.equals(lostNotices.remove(0).bytes(), notice.bytes())) {
+            notices.accept(notice);
+        }
+    }
+
+    /// Returns the held messages except for the notices. All count as shown from now on.
     List<Message> release() {
-        var released = List.copyOf(held);
-        discardHeld();
+        var released = new ArrayList<>(held);
+        clearHeld();
         for (var message : released) {
             if (message.type() == 'G' && endsInSync) {
                 // The node ignores a Sync during a COPY, and pgjdbc sends another.
@@ -142,10 +164,16 @@ final class Exchange {
                 shown.add(message);
             }
         }
+        released.removeIf(message -> message.type() == 'N');
         return released;
     }
 
     void discardHeld() {
+        lostNotices.addAll(0, held.stream().filter(message -> message.type() == 'N').toList());
+        clearHeld();
+    }
+
+    private void clearHeld() {
         held.clear();
         heldBytes = 0;
         heldReadies = 0;

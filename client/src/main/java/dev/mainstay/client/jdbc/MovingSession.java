@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The session that pgjdbc talks to. It passes messages to a [NodeSession], and replaces that one
 /// when it is lost or another node suits better. Used by one thread at a time, except for [#cancel]
-/// and [#close].
+/// and [#abort].
 ///
 /// A request is sent again only after the lost session has been fenced, and its receipt has shown
 /// that the request was not committed. Writes never fail: pgjdbc reads after each request, and the
@@ -44,8 +44,8 @@ final class MovingSession {
     /// With `readFromFollowers`, the session of the other role.
     private volatile @Nullable NodeSession spare;
 
-    private volatile boolean isCancelled;
-    private Exchange exchange = new Exchange();
+    private volatile boolean isAborted;
+    private volatile Exchange exchange = new Exchange(released::add);
     private Map<String, String> shownParameters = Map.of();
     private boolean isExchanging;
     private boolean isInBlock;
@@ -99,11 +99,14 @@ final class MovingSession {
 
     private void begin(boolean wantsFollower) throws IOException {
         isExchanging = true;
-        isCancelled = false;
-        exchange = new Exchange();
+        exchange = new Exchange(released::add);
         exchange.start = Optional.ofNullable(node).map(one -> one.position).orElse(0L);
         if (!isInBlock && transcript.pin().isEmpty()) {
             chooseNode(wantsFollower);
+            if (exchange.isCancelled) {
+                // The cancel request has found no statement. The next read reports it.
+                drop();
+            }
         }
         var current = node;
         if (current != null) {
@@ -176,6 +179,9 @@ final class MovingSession {
             } catch (IOException e) {
                 recover(Loss.BROKEN, timeoutMillis);
             }
+        }
+        if (released.isEmpty() && isAborted && isExchanging) {
+            fail("08007", "the connection was closed during a call, whose outcome is not known");
         }
         return released.poll();
     }
@@ -267,7 +273,7 @@ final class MovingSession {
         if (timeoutMillis > POLL_MILLIS && timeoutMillis < patience.toMillis()) {
             patience = Duration.ofMillis(timeoutMillis);
         }
-        exchange = isExchanging ? exchange : new Exchange();
+        exchange = isExchanging ? exchange : new Exchange(released::add);
         var loss = isInterrupted ? Loss.GIVEN_UP : first;
         try {
             while (!isClosed() && !tryRecover(loss, Deadline.in(patience))) {
@@ -396,7 +402,8 @@ final class MovingSession {
     /// Replays the transaction, or else lets it fail with 40001.
     private void resume(String from, Deadline deadline) throws IOException, SQLException {
         var last = exchange.recorded();
-        boolean mayReplay = !isCancelled && !isOverdue && exchange.recoveries <= REPLAYS_MAX;
+        boolean mayReplay =
+                !exchange.isCancelled && !isOverdue && exchange.recoveries <= REPLAYS_MAX;
         isOverdue = false;
         if (last != null && transcript.isWhole() && mayReplay) {
             var next = connect(deadline);
@@ -420,7 +427,7 @@ final class MovingSession {
             next.setMode("REPEATED");
             next.write(last.request(), 0, last.request().length);
             next.flush();
-        } else if (isCancelled) {
+        } else if (exchange.isCancelled) {
             fail("57014", "canceling statement due to user request");
         } else {
             fail(
@@ -460,12 +467,20 @@ final class MovingSession {
     }
 
     void cancel() {
-        isCancelled = true;
+        exchange.isCancelled = true;
         Optional.ofNullable(node).ifPresent(NodeSession::cancel);
     }
 
     boolean isClosed() {
         return connector.isClosed;
+    }
+
+    /// Closes the connection without asking what becomes of an open request.
+    void abort() {
+        if (!isClosed()) {
+            isAborted = true;
+        }
+        close();
     }
 
     void close() {

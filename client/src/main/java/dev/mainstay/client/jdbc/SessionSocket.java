@@ -153,7 +153,7 @@ final class SessionSocket extends Socket {
     @Override
     public synchronized void close() {
         if (!isForCancel) {
-            session.close();
+            session.abort();
         }
     }
 

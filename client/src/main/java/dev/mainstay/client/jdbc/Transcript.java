@@ -87,7 +87,7 @@ final class Transcript {
             }
         }
         node.setMode(open.hasShownResults() ? "COMPARED" : open.isRepeated ? "REPEATED" : "FIRST");
-        if (!repeat(node, last, reported)) {
+        if (open.isCancelled || !repeat(node, last, reported)) {
             return false;
         }
         changes = reported;

@@ -4,6 +4,7 @@ import static dev.mainstay.server.pgwire.Clients.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.mainstay.client.jdbc.MainstayDriver;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.support.Await;
 import dev.mainstay.support.FreePorts;
@@ -13,8 +14,10 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
@@ -316,6 +319,97 @@ class FailoverDriverTest {
                                             + " pg_sleep(200)"));
         }
         assertThat(session.isClosed()).isTrue();
+    }
+
+    private static <T> FutureTask<T> start(Callable<T> call) {
+        var task = new FutureTask<>(call);
+        Thread.startVirtualThread(task);
+        return task;
+    }
+
+    private void awaitLockWait() {
+        Await.value(
+                "the statement waits",
+                () -> answer(other, "SELECT count(*) FROM pg_locks WHERE NOT granted"),
+                "1"::equals);
+    }
+
+    @Test
+    void aStatementThatHasSentANotice_isReplayed_andShowsItOnce() throws Exception {
+        answer(other, "SELECT pg_advisory_lock(1)");
+        try (var statement = session.createStatement()) {
+            var text =
+                    "DO $$BEGIN RAISE NOTICE 'a'; PERFORM pg_advisory_xact_lock(1);"
+                            + " UPDATE t SET n = n + 1; RAISE NOTICE 'b'; END$$";
+            var call = start(() -> statement.execute(text));
+            Await.until("the notice arrives", () -> statement.getWarnings() != null);
+            long replayed = MainstayDriver.statistics().replayed();
+            proxy.cutAll();
+            Await.until(
+                    "the replay begins", () -> MainstayDriver.statistics().replayed() > replayed);
+            answer(other, "SELECT pg_advisory_unlock(1)");
+            call.get();
+
+            Iterable<Throwable> notices = statement.getWarnings();
+            assertThat(notices).extracting(Throwable::getMessage).containsExactly("a", "b");
+            assertThat(answer(other, "SELECT n FROM t")).isEqualTo("1");
+        }
+    }
+
+    @Test
+    void anAbortedCall_doesNotClaimARollback() throws Exception {
+        answer(other, "SELECT pg_advisory_lock(1)");
+        var call = start(() -> answer(session, "UPDATE t SET n = 1 FROM pg_advisory_xact_lock(1)"));
+        awaitLockWait();
+
+        session.abort(Runnable::run);
+
+        assertThat(call.get()).startsWith("08007");
+    }
+
+    @Test
+    void aCancel_holds_whileTheDriverLooksForANode() throws Exception {
+        // After a recovered commit, the connection has no session.
+        proxy.answerBytes.set(0);
+        answer(session, "UPDATE t SET n = 1");
+        proxy.freeze();
+        var caller = Thread.currentThread();
+        try (var statement = session.createStatement()) {
+            var cancel =
+                    start(() -> {
+                        Await.until(
+                                "the driver connects",
+                                () ->
+                                        Arrays.toString(caller.getStackTrace())
+                                                .contains("NodeSession.open"));
+                        statement.cancel();
+                        proxy.thaw();
+                        return true;
+                    });
+            assertFails("57014", () -> statement.execute("UPDATE t SET n = 2"));
+            cancel.get();
+        }
+        assertThat(answer(session, "SELECT n FROM t")).isEqualTo("1");
+    }
+
+    @Test
+    void aSettingThatOnlyTheRoleMaySet_moves() throws Exception {
+        answer(other, "CREATE ROLE boss SUPERUSER; CREATE ROLE deputy LOGIN IN ROLE boss");
+        try (var on = connect(proxy.address(), "&user=deputy")) {
+            answer(on, "SET ROLE boss; SET session_replication_role = replica");
+            proxy.cutAll();
+            assertThat(answer(on, "SHOW session_replication_role")).isEqualTo("replica");
+        }
+    }
+
+    @Test
+    void aCustomSetting_stillExists_afterItsValueHasEnded() throws Exception {
+        answer(session, "BEGIN; SET LOCAL my.tenant = 'a'; COMMIT");
+        for (int i = 0; i < 2; i++) {
+            proxy.cutAll();
+            assertThat(answer(session, "SELECT length(current_setting('my.tenant'))"))
+                    .isEqualTo("0");
+        }
     }
 
     @Test

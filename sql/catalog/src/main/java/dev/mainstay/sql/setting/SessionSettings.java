@@ -67,8 +67,10 @@ public final class SessionSettings {
     /// Who has chosen each of the [#defaults], in the words of `pg_settings.source`.
     private final Map<String, String> sources = new HashMap<>();
 
-    /// The custom settings that the current transaction has created.
-    private final List<String> newCustomSettings = new ArrayList<>(0);
+    /// The custom settings that the session has created, the oldest first.
+    private final List<String> customNames = new ArrayList<>(0);
+
+    private int customNamesAtBegin;
 
     private final Map<String, String> reported = new HashMap<>();
     private final List<State> savepoints = new ArrayList<>();
@@ -216,11 +218,7 @@ public final class SessionSettings {
         var key = SettingList.key(name);
         var setting = SettingList.find(key);
         if (setting == null) {
-            SettingRules.checkCustom(name);
-            // As in PostgreSQL, a custom setting exists from now on, even after a rollback.
-            if (defaults.putIfAbsent(key, "") == null) {
-                newCustomSettings.add(key);
-            }
+            createCustom(name);
             put(key, value == null ? defaults.getOrDefault(key, "") : value, isLocal);
             return;
         }
@@ -229,6 +227,19 @@ public final class SessionSettings {
         } catch (SqlException e) {
             SettingRules.warnOrThrow(name, e, session::warn);
         }
+    }
+
+    /// As in PostgreSQL, a custom setting exists from its first use on, even after a rollback.
+    public void createCustom(String name) {
+        SettingRules.checkCustom(name);
+        var key = SettingList.key(name);
+        if (defaults.putIfAbsent(key, "") == null) {
+            customNames.add(key);
+        }
+    }
+
+    public List<String> customNames() {
+        return List.copyOf(customNames);
     }
 
     private void set(Setting setting, String name, @Nullable String value, boolean isLocal) {
@@ -389,7 +400,7 @@ public final class SessionSettings {
     /// Notes the start of a transaction, implicit or explicit.
     public void begin() {
         atBegin = state;
-        newCustomSettings.clear();
+        customNamesAtBegin = customNames.size();
         savepoints.clear();
         var now = session.systemValues();
         if (!now.equals(systemValuesAtBegin)) {
@@ -410,7 +421,9 @@ public final class SessionSettings {
 
     /// Removes the custom settings that the transaction has created, before it is retried.
     public void forgetNewCustomSettings() {
-        newCustomSettings.forEach(defaults::remove);
+        var created = customNames.subList(customNamesAtBegin, customNames.size());
+        created.forEach(defaults::remove);
+        created.clear();
         changed();
     }
 

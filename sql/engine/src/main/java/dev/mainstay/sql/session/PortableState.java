@@ -4,12 +4,15 @@ import dev.mainstay.sql.ast.RawStmt;
 import dev.mainstay.sql.ast.SessionStmt.PrepareStmt;
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
 import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.SessionClock;
 import dev.mainstay.sql.session.statement.CompiledStatement;
 import dev.mainstay.sql.session.statement.NamedStatements;
 import dev.mainstay.sql.session.statement.ResultColumn;
 import dev.mainstay.sql.session.statement.StatementSource;
 import dev.mainstay.sql.setting.AsOfSetting;
+import dev.mainstay.sql.setting.SettingList;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
@@ -35,6 +38,7 @@ public final class PortableState {
     private static final String PIN = "pin";
 
     private static final String SETTINGS = "settings";
+    private static final String CUSTOM_NAMES = "custom names";
     private static final String SEQUENCES = "sequences";
     private static final String STATEMENT = "statement ";
 
@@ -48,6 +52,7 @@ public final class PortableState {
     private final Map<String, NamedStatements.Named> statements = new HashMap<>();
     private int statementChanges;
     private Map<String, String> settings = Map.of();
+    private List<String> customNames = List.of();
     private byte[] sequences = {};
     private String pin = "";
 
@@ -73,6 +78,12 @@ public final class PortableState {
             new TreeMap<>(nowSettings).forEach((name, value) -> sink.text(name).text(value));
             client.accept(SETTINGS, sink.toByteArray());
         }
+        var nowNames = context.settings.customNames();
+        if (!nowNames.equals(customNames)) {
+            var sink = new ByteSink(64);
+            nowNames.forEach(sink::text);
+            client.accept(CUSTOM_NAMES, sink.toByteArray());
+        }
         var nowSequences = context.engineServices.sequences().currentValues();
         if (!Arrays.equals(nowSequences, sequences)) {
             client.accept(SEQUENCES, nowSequences);
@@ -86,6 +97,7 @@ public final class PortableState {
         }
         if (!isCommitting) {
             settings = nowSettings;
+            customNames = nowNames;
             sequences = nowSequences;
             statementChanges = context.statements.changes();
             pin = nowPin;
@@ -161,6 +173,8 @@ public final class PortableState {
         context.interrupts.run(() -> {
             if (name.equals(SETTINGS)) {
                 restoreSettings(new ByteSource(value));
+            } else if (name.equals(CUSTOM_NAMES)) {
+                restoreCustomNames(new ByteSource(value));
             } else if (name.equals(SEQUENCES)) {
                 context.engineServices.sequences().restoreCurrentValues(value);
                 sequences = value;
@@ -172,6 +186,15 @@ public final class PortableState {
         });
     }
 
+    private void restoreCustomNames(ByteSource source) {
+        while (source.remaining() > 0) {
+            var name = source.text();
+            if (SettingList.find(name) == null) {
+                context.settings.createCustom(name);
+            }
+        }
+    }
+
     private void restoreSettings(ByteSource source) {
         var wanted = new HashMap<String, String>();
         while (source.remaining() > 0) {
@@ -179,13 +202,25 @@ public final class PortableState {
         }
         context.block.start(SessionClock.micros());
         context.settings.forgetSessionValues();
-        wanted.keySet().stream()
-                .sorted(Comparator.comparingInt(SET_LAST::indexOf))
-                .forEach(name -> context.settings.set(name, wanted.get(name), false));
+        var names = new ArrayList<>(wanted.keySet());
+        names.sort(Comparator.comparingInt(SET_LAST::indexOf));
+        var refused = new HashMap<String, String>(wanted);
+        for (var name : names) {
+            try {
+                context.settings.set(name, wanted.get(name), false);
+                refused.remove(name);
+            } catch (SqlException e) {
+                if (e.state() != SqlState.INSUFFICIENT_PRIVILEGE || SET_LAST.contains(name)) {
+                    throw e;
+                }
+            }
+        }
         if (!wanted.containsKey("role")) {
             // SET SESSION AUTHORIZATION has replaced the user's default role.
             context.identity.restoreRole(null, false);
         }
+        // The session's role may have rights that its user lacks.
+        refused.forEach((name, value) -> context.settings.set(name, value, false));
         context.commit();
         settings = context.settings.sessionValues(false);
     }
