@@ -8,16 +8,19 @@ import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.HexFormat;
 import java.util.UUID;
+import java.util.regex.Pattern;
 
 /// Parses values from the nodes' text format, which uses ISO dates.
 final class SqlValues {
 
     private static final String BEFORE_CHRIST = " BC";
+    private static final Pattern ISO_DATE = Pattern.compile("\\d{4,}-|-?infinity");
 
     private SqlValues() {}
 
     /// @param type as `format_type` names it
     static Object read(String type, String text) {
+        checkFormat(type, text);
         return switch (type) {
             case "boolean" -> text.equals("t");
             case "smallint", "integer" -> Integer.valueOf(text);
@@ -33,6 +36,24 @@ final class SqlValues {
             case "timestamp with time zone" -> timestampWithZone(text);
             default -> text;
         };
+    }
+
+    /// A statement can choose another format, which could be misread as another value.
+    private static void checkFormat(String type, String text) {
+        boolean isKnown =
+                switch (type) {
+                    case "bytea" -> text.startsWith("\\x");
+                    case "date", "timestamp without time zone", "timestamp with time zone" ->
+                            ISO_DATE.matcher(text).lookingAt();
+                    default -> true;
+                };
+        if (!isKnown) {
+            throw new IllegalStateException(
+                    "a "
+                            + type
+                            + " can be read only as text after a change of DateStyle or"
+                            + " bytea_output");
+        }
     }
 
     /// Returns false for `NaN` and the infinities.

@@ -155,7 +155,12 @@ final class WatchedConnection implements AutoCloseable {
             return false;
         }
         released.countDown();
-        (physical == null ? connection : physical).abort(Runnable::run);
+        if (physical == null) {
+            connection.abort(Runnable::run);
+        } else {
+            // An older pgjdbc's `abort` checks a permission, which always fails from Java 24 on.
+            physical.getQueryExecutor().abort();
+        }
         return true;
     }
 
