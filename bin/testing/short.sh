@@ -5,7 +5,7 @@ parts=(build modules blackbox checks simulation torture)
 short_tools() {
   case $1 in
     quick | modules) echo git cc ;;
-    blackbox) echo postgres etcd haproxy pgbouncer check_postgres psycopg2 node curl ;;
+    blackbox) echo postgres etcd haproxy pgbouncer check_postgres psycopg2 grpcio node curl ;;
     simulation) echo linux ;;
     torture) echo cc ;;
   esac

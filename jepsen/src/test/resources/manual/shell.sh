@@ -1,13 +1,14 @@
 # Prepares the shell in which ReaderShell runs the manual's commands. HOST names the host of the
 # current command; each host has a folder in place of its root directory.
 export SANDBOX=$PWD LC_ALL=C.UTF-8 PSQLRC=/dev/null
-# Debian's Python comes first, because it has psycopg2.
+# Debian's Python comes first, because it has psycopg2 and grpcio.
 export PATH=$SANDBOX/bin:$JAVA_HOME/bin:$("$CHECKOUT/bin/testing/tools" postgres):/usr/bin:/usr/sbin:$PATH
 export NODE_PATH=$CHECKOUT/jepsen/src/test/node/node_modules
 # All hosts are this one machine, so each node gets the smallest heap.
 export MAINSTAY_JAVA_OPTS="${MAINSTAY_JAVA_OPTS--XX:TieredStopAtLevel=1} -Xmx752m"
 
 mkdir -p bin db{1,2,3,4}/{run,var/lib/mainstay}
+mkdir -p client/src/main && cp -r "$CHECKOUT/client/src/main/proto" client/src/main
 install "$CHECKOUT/jepsen/src/test/resources/manual/mainstay" bin/mainstay
 cp "$(tr : '\n' <<<"$TEST_CLASS_PATH" | grep '/postgresql-[0-9.]*\.jar$')" postgresql.jar || return
 

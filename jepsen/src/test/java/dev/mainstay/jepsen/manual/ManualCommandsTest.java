@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("blackbox")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 @Tag("manual")
-@Needs({"postgres", "etcd", "haproxy", "pgbouncer", "psycopg2", "node", "curl"})
+@Needs({"postgres", "etcd", "haproxy", "pgbouncer", "psycopg2", "grpcio", "node", "curl"})
 class ManualCommandsTest {
 
     /// Pages whose commands for the local cluster start further nodes, which takes long.

@@ -8,9 +8,11 @@ import dev.mainstay.client.Mainstay;
 import dev.mainstay.client.MainstayException;
 import dev.mainstay.client.proto.CommitRequest;
 import dev.mainstay.client.proto.CommitResponse;
-import dev.mainstay.client.proto.ReadMode;
+import dev.mainstay.client.proto.MaintenanceGrpc;
 import dev.mainstay.client.proto.ReadRequest;
 import dev.mainstay.client.proto.ReadResponse;
+import dev.mainstay.client.proto.StatusRequest;
+import dev.mainstay.client.proto.StatusResponse;
 import dev.mainstay.client.proto.StoreGrpc;
 import dev.mainstay.jepsen.history.Event;
 import dev.mainstay.jepsen.history.OpFailure;
@@ -186,8 +188,18 @@ class FailedCallsTest {
         return NettyServerBuilder.forAddress(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .addService(new OneAnswer(code, text))
+                .addService(new AnyStatus())
                 .build()
                 .start();
+    }
+
+    /// A client learns a revision from the status before its first write.
+    private static final class AnyStatus extends MaintenanceGrpc.MaintenanceImplBase {
+        @Override
+        public void status(StatusRequest request, StreamObserver<StatusResponse> answer) {
+            answer.onNext(StatusResponse.getDefaultInstance());
+            answer.onCompleted();
+        }
     }
 
     private static final class OneAnswer extends StoreGrpc.StoreImplBase {
@@ -200,15 +212,9 @@ class FailedCallsTest {
             this.text = text;
         }
 
-        /// Local reads are how a client learns a revision before its first write.
         @Override
         public void read(ReadRequest request, StreamObserver<ReadResponse> answer) {
-            if (request.getMode() == ReadMode.LOCAL) {
-                answer.onNext(ReadResponse.getDefaultInstance());
-                answer.onCompleted();
-            } else {
-                say(answer);
-            }
+            say(answer);
         }
 
         @Override
