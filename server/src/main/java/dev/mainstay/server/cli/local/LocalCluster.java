@@ -254,6 +254,9 @@ public final class LocalCluster {
                 "SQL       psql 'postgresql://postgres@"
                         + sql
                         + (isReadOnly ? "/'" : "/?target_session_attrs=read-write'"));
+        if (!isReadOnly) {
+            say("Java SDK  jdbc:mainstay://" + sql + "/postgres?user=postgres");
+        }
         say(
                 "keys      etcdctl --endpoints="
                         + endpoints
