@@ -1,3 +1,5 @@
+CREATE SCHEMA IF NOT EXISTS shop;
+
 CREATE TABLE IF NOT EXISTS stock (
     item text PRIMARY KEY,
     price_cents bigint NOT NULL,
