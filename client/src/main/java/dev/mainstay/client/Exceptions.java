@@ -1,6 +1,7 @@
 package dev.mainstay.client;
 
 import dev.mainstay.client.internal.CallFailure;
+import java.io.IOException;
 import java.util.Set;
 
 /// Converts a failed call into the exception that the application catches.
@@ -97,8 +98,16 @@ final class Exceptions {
     }
 
     private static String describeAttempts(CallFailure fault) {
-        return "%d attempts, the last at %s: %s"
-                .formatted(fault.attempts(), fault.node(), message(fault));
+        // gRPC says only "io exception" when a connection fails.
+        var cause = fault.status().getCause();
+        return "%d attempts, the last at the gRPC port %s: %s%s"
+                .formatted(
+                        fault.attempts(),
+                        fault.node(),
+                        message(fault),
+                        cause instanceof IOException && cause.getMessage() != null
+                                ? " (" + cause.getMessage() + ")"
+                                : "");
     }
 
     private static String message(CallFailure fault) {

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The entry point of the SDK: connects to a database.
@@ -85,7 +86,11 @@ public final class Mainstay {
         private String sqlPassword = "";
 
         private Builder(String... endpoints) {
-            for (var endpoint : endpoints) {
+            // `mainstay cluster start` and ETCDCTL_ENDPOINTS separate addresses by commas.
+            for (var endpoint :
+                    Stream.of(endpoints)
+                            .flatMap(list -> Stream.of(list.split(",\\s*", -1)))
+                            .toList()) {
                 isEncrypted |= endpoint.startsWith("https://");
                 this.endpoints.add(checkedEndpoint(endpoint));
             }

@@ -21,6 +21,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -68,7 +69,8 @@ public final class SqlCommand {
     ///   and its values exceed 16 MB
     public static SqlCommand of(String text, @Nullable Object... parameters) {
         var statement = SqlStatement.newBuilder().setText(text);
-        for (var parameter : parameters) {
+        for (var parameter :
+                Objects.requireNonNull(parameters, "pass a single NULL as (Object) null")) {
             statement.addParameters(value(parameter));
         }
         var wire = statement.build();
@@ -109,6 +111,8 @@ public final class SqlCommand {
             return dated(time.toLocalDate(), " " + time.toOffsetTime());
         } else if (value instanceof ZonedDateTime time) {
             return text(time.toOffsetDateTime());
+        } else if (value.equals(Instant.MAX) || value.equals(Instant.MIN)) {
+            return value.equals(Instant.MAX) ? "infinity" : "-infinity";
         } else if (value instanceof Instant time) {
             return text(time.atOffset(ZoneOffset.UTC));
         } else if (value instanceof Enum<?> constant) {

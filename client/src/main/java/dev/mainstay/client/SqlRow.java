@@ -1,5 +1,8 @@
 package dev.mainstay.client;
 
+import java.lang.invoke.MethodType;
+import java.time.Instant;
+import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -54,15 +57,40 @@ public final class SqlRow {
         return text == null ? null : SqlValues.read(types.get(index), text);
     }
 
-    /// Returns a column's value cast to `type`, or null for NULL.
+    /// Returns a column's value as a `type`, or null for NULL. An integer can be read as an
+    /// `Integer` or a `Long` if it fits, and a `timestamptz` as an `Instant`.
     ///
     /// @throws ClassCastException if the value has another class
     public <T> @Nullable T get(String column, Class<T> type) {
-        return type.cast(get(column));
+        return get(indexOf(column), type);
     }
 
     public <T> @Nullable T get(int index, Class<T> type) {
-        return type.cast(get(index));
+        @SuppressWarnings("unchecked") // `int.class` is a `Class<Integer>`, and so on.
+        var boxed = (Class<T>) MethodType.methodType(type).wrap().returnType();
+        var value = converted(get(index), boxed);
+        if (value != null && !boxed.isInstance(value)) {
+            throw new ClassCastException(
+                    "the column %s of type %s holds a %s, which cannot be read as %s"
+                            .formatted(
+                                    columns.get(index),
+                                    types.get(index),
+                                    value.getClass().getSimpleName(),
+                                    type.getSimpleName()));
+        }
+        return boxed.cast(value);
+    }
+
+    private static @Nullable Object converted(@Nullable Object value, Class<?> type) {
+        if (type == Long.class && value instanceof Integer number) {
+            return number.longValue();
+        }
+        if (type == Integer.class && value instanceof Long number && number == number.intValue()) {
+            return number.intValue();
+        }
+        return type == Instant.class && value instanceof OffsetDateTime time
+                ? time.toInstant()
+                : value;
     }
 
     public @Nullable String text(int index) {

@@ -103,6 +103,10 @@ final class Connector {
             if (isOfOneNode(e)) {
                 members.failed(address);
             }
+            if ("08001".equals(e.getSQLState())) {
+                throw new SQLException(
+                        "no SQL port answers at " + address + ": " + e.getMessage(), "08001", e);
+            }
             throw e;
         }
         var report = session.report;
