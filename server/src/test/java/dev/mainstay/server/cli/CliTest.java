@@ -132,7 +132,7 @@ class CliTest {
                     help cluster strat    | there is no command 'strat'; did you mean start?
                     cluster start --nods  | there is no option --nods; did you mean --nodes?
                     settings all          | settings does not take 'all'
-                    cluster               | say what to do: add, destroy, help, kill,
+                    cluster               | say what to do: add, destroy, heal, help, kill,
                     restore x             | Missing required argument
                     """)
     void whatIsMistyped_isNamed(String line, String answer) {
