@@ -38,7 +38,9 @@ import org.junit.jupiter.api.Test;
 
 /// etcd's Java client against three nodes, of which the leader is killed in the middle.
 @Tag("blackbox")
+@Tag("long")
 @Tag("clients")
+@Tag("release")
 class JetcdTest {
 
     private static final Duration RECOVERY = Duration.ofSeconds(30);

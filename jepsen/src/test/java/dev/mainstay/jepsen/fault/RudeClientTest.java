@@ -64,7 +64,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 ///
 /// After each test every process is the one that was started, and every node answers.
 @Tag("blackbox")
+@Tag("long")
 @Tag("clients")
+@Tag("release")
 class RudeClientTest {
 
     private static final int RUDE_NODE = 0;

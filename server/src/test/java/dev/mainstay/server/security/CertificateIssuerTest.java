@@ -55,7 +55,10 @@ class CertificateIssuerTest {
     @ParameterizedTest
     @ValueSource(strings = {"RSA", "EC"})
     void key_isRead_inTheFormsOlderThanPkcs8(String algorithm) throws Exception {
-        var keys = KeyPairGenerator.getInstance(algorithm).generateKeyPair();
+        var generator = KeyPairGenerator.getInstance(algorithm);
+        // The search for primes of the default size can take most of a minute.
+        generator.initialize(algorithm.equals("RSA") ? 2048 : 384);
+        var keys = generator.generateKeyPair();
         var certificate =
                 CertificateIssuer.selfSigned("ca")
                         .issueNode("node", keys.getPublic(), DAY, List.of("localhost"));
