@@ -99,7 +99,9 @@ public final class ConditionMonitor implements MemberConditions, AutoCloseable {
         watch(membership.members());
         watchForLoss();
         measure(now);
-        survey = new Survey(membership.voters().stream().map(Member::id).toList(), reports());
+        survey =
+                new Survey(membership.voters().stream().map(Member::id).toList(), reports())
+                        .remembering(survey, assessment.impaired(), ages);
         publish(Assessment.of(survey, ages));
         var due = handovers.check(survey, ages, elapsed);
         if (due != null && isHandingOver.compareAndSet(false, true)) {

@@ -2,10 +2,13 @@ package dev.mainstay.server.condition;
 
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.server.condition.FailedConnection.Port;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /// The members' reports at one moment, and how each member compares with a majority.
@@ -15,6 +18,8 @@ record Survey(List<MemberId> voters, Map<MemberId, ConditionReport> reports) {
 
     /// A member is clearly worse if its delay is this many times the majority's.
     static final int FACTOR = 4;
+
+    private static final Duration SILENCE_MAX = Duration.ofSeconds(6);
 
     /// A port of the voter `to` that the voter `from` cannot reach, although both serve.
     record BrokenLink(MemberId from, MemberId to, FailedConnection failure) {
@@ -47,6 +52,23 @@ record Survey(List<MemberId> voters, Map<MemberId, ConditionReport> reports) {
 
     ConditionReport of(MemberId member) {
         return reports.getOrDefault(member, ConditionReport.getDefaultInstance());
+    }
+
+    /// Returns this survey with the earlier delays of the impaired members that have just fallen
+    /// silent. A starved member misses polls, and must not pass for sound then. It may also be
+    /// dead, so it counts neither as serving nor as leading.
+    Survey remembering(Survey earlier, Set<MemberId> impaired, FaultAges ages) {
+        var all = new HashMap<>(reports);
+        for (var member : impaired) {
+            if (!all.containsKey(member)
+                    && voters.contains(member)
+                    && !ages.hasLasted(SILENCE_MAX, member, "silent")) {
+                all.put(
+                        member,
+                        earlier.of(member).toBuilder().clearServing().clearLeading().build());
+            }
+        }
+        return new Survey(voters, all);
     }
 
     /// Returns the least delay that a majority of the voters achieves, if a majority reports. A

@@ -15,14 +15,27 @@ class AssessmentTest {
 
     private final Reports reports = new Reports();
     private final FaultAges ages = new FaultAges();
+    private Survey survey = reports.survey();
+    private Assessment last = Assessment.NONE;
 
     private Assessment after(int seconds) {
-        var found = Assessment.NONE;
         for (int i = 0; i < seconds; i++) {
             ages.advance(Duration.ofSeconds(1));
-            found = Assessment.of(reports.survey(), ages);
+            survey = reports.survey().remembering(survey, last.impaired(), ages);
+            last = Assessment.of(survey, ages);
         }
-        return found;
+        return last;
+    }
+
+    @Test
+    void aStarvedVoter_staysNamedForAWhile_whenItMissesPolls() {
+        reports.of(N1).setPausedPercent(80);
+        assertThat(after(5).unreliable()).containsExactly(N1);
+
+        reports.kill(N1);
+        assertThat(after(4).problems())
+                .containsExactly("n1 is paused or gets no processor 80 % of the time");
+        assertThat(after(4)).isEqualTo(Assessment.NONE);
     }
 
     @Test
