@@ -43,6 +43,10 @@ public final class GroupCommit implements AutoCloseable {
     public static final int COMMANDS_MAX = 256;
     public static final int BATCH_BYTES_MAX = 1 << 20;
 
+    /// Such a command gets an entry of its own, so that the commands before it need not wait for
+    /// it.
+    private static final int ALONE_BYTES_MIN = 256 << 10;
+
     /// The largest command that fits into an entry; proposers must respect it. It holds the largest
     /// request that etcd's users allow, 10 MiB.
     public static final int COMMAND_BYTES_MAX = 11 << 20;
@@ -294,11 +298,16 @@ public final class GroupCommit implements AutoCloseable {
         try {
             for (var next = queue.peek(); next != null; next = queue.peek()) {
                 bytes += next.command.length;
-                if (!batch.isEmpty() && (bytes > BATCH_BYTES_MAX || batch.size() == COMMANDS_MAX)) {
+                boolean isAlone = next.command.length >= ALONE_BYTES_MIN;
+                if (!batch.isEmpty()
+                        && (isAlone || bytes > BATCH_BYTES_MAX || batch.size() == COMMANDS_MAX)) {
                     break;
                 }
                 batch.add(queue.remove());
                 queueBytes -= next.command.length;
+                if (isAlone) {
+                    break;
+                }
             }
         } finally {
             lock.unlock();
@@ -361,10 +370,13 @@ public final class GroupCommit implements AutoCloseable {
         }
     }
 
+    /// Ends a wait for further commands.
     private void wake() {
         lock.lock();
         try {
-            arrived.signal();
+            if (!queue.isEmpty()) {
+                arrived.signal();
+            }
         } finally {
             lock.unlock();
         }

@@ -182,6 +182,10 @@ public interface ReplicatedLog extends AutoCloseable {
     /// one of them only on request, or if there is no other successor.
     default void avoidLeaders(Set<MemberId> members) {}
 
+    /// Names the members whose code is not compiled yet. Among voters of equal priority, a transfer
+    /// without a target prefers the others. Does not block.
+    default void setWarmingUp(Set<MemberId> members) {}
+
     /// Adds `add`, then removes `remove`; either may be null. If `remove` does not respond, it is
     /// removed first. An added voter catches up before it votes. Works only on the leader, and
     /// blocks until the last configuration is committed. After a failure half-way, the same call on

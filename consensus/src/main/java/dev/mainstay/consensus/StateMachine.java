@@ -1,7 +1,10 @@
 package dev.mainstay.consensus;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /// The state that the log replicates. The `server` module implements it on top of the store.
 public interface StateMachine {
@@ -16,6 +19,10 @@ public interface StateMachine {
     /// Lets the state start the disk reads of later entries. The apply thread calls this before
     /// each [#apply].
     default void prefetch(WaitingEntries waiting) {}
+
+    /// Lets the state prepare for commands that a follower is syncing to its log, while `hasTime`
+    /// holds. They may never be committed. Runs on the thread that has received them.
+    default void preload(List<ByteBuffer> commands, BooleanSupplier hasTime) {}
 
     /// Reports that the log reached `at` with an entry that has no commands, such as a
     /// configuration. Reads that wait for that index can proceed.

@@ -14,9 +14,11 @@ public interface WaitingEntries {
     /// Returns the commands of an entry, or null if they are not at hand.
     default @Nullable List<ByteBuffer> commandsAt(long index) {
         var bytes = bytesAt(index);
-        if (bytes == null) {
-            return null;
-        }
+        return bytes == null ? null : commandsOf(bytes);
+    }
+
+    /// Returns the commands in the bytes of an entry, or null if it is damaged.
+    static @Nullable List<ByteBuffer> commandsOf(ByteBuffer bytes) {
         try {
             return bytes.hasRemaining()
                     ? EntryCodec.decode(LogPosition.NONE, bytes).commands()

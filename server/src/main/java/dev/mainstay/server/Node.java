@@ -46,6 +46,7 @@ import dev.mainstay.server.trust.SharedRevocations;
 import dev.mainstay.server.warmup.IdleWarmup;
 import dev.mainstay.sql.memory.SqlThreads;
 import dev.mainstay.statemachine.tuning.Thresholds;
+import dev.mainstay.support.BackgroundBudget;
 import dev.mainstay.support.Deadline;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerInterceptors;
@@ -308,6 +309,7 @@ public final class Node implements AutoCloseable {
         metrics.add("links", core.links::gauges);
         metrics.add("archive", archiver::gauges);
         metrics.add("jobs", jobs::gauges);
+        metrics.add("background", BackgroundBudget.OF_PROCESS::gauges);
         metrics.add("file_handles", FileHandles.OF_PROCESS::gauges);
         sql.registerMetrics(metrics);
         metrics.gauges(
@@ -347,6 +349,7 @@ public final class Node implements AutoCloseable {
         return IdleWarmup.of(
                 () -> statistics.statements().count() + (leads() ? gateway.since() : 0),
                 statistics.commits()::count,
+                this::leads,
                 config.directory().resolve("warmup"));
     }
 
@@ -354,6 +357,11 @@ public final class Node implements AutoCloseable {
         if (config.warmsUp() && IdleWarmup.isUseful()) {
             warmup.start();
         }
+        gateway.conditions().reportWarmup(warmup::isRunning);
+        metrics.gauge(
+                "warming_up",
+                "1 until this node has ended its warm-up.",
+                () -> warmup.isRunning() ? 1 : 0);
         SqlThreads.execute("sql-warmup", () -> sql.warmUp(threads::isStopping));
         core.addJobs(jobs);
         jobs.everywhere("hold log for archive", archiver::runUpkeep).every(Duration.ofMillis(500));

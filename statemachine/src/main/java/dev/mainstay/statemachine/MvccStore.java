@@ -2,6 +2,7 @@ package dev.mainstay.statemachine;
 
 import dev.mainstay.statemachine.apply.AppliedEntry;
 import dev.mainstay.statemachine.apply.Outcomes;
+import dev.mainstay.statemachine.apply.Preloads;
 import dev.mainstay.statemachine.apply.Transition;
 import dev.mainstay.statemachine.command.CommandResult;
 import dev.mainstay.statemachine.command.TxnId;
@@ -12,6 +13,7 @@ import dev.mainstay.statemachine.mvcc.IntentRows;
 import dev.mainstay.statemachine.mvcc.IntentSet;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
+import dev.mainstay.statemachine.mvcc.MalformedBytesException;
 import dev.mainstay.statemachine.mvcc.MetaRows;
 import dev.mainstay.statemachine.mvcc.Position;
 import dev.mainstay.statemachine.mvcc.ReadView;
@@ -21,12 +23,14 @@ import dev.mainstay.statemachine.storage.ByteBatch;
 import dev.mainstay.statemachine.storage.ByteStore;
 import dev.mainstay.statemachine.storage.ColumnFamily;
 import dev.mainstay.statemachine.storage.Prefetcher;
+import dev.mainstay.statemachine.storage.StorageFailure;
 import dev.mainstay.support.CrashPoint;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -56,8 +60,9 @@ public final class MvccStore implements Store {
     /// No later revision has moved a row. The apply thread raises it before it writes the batch.
     private volatile long lastMove;
 
-    /// The keys that the last entry changed, which pace garbage collection. Apply thread only.
-    private int changedKeys;
+    /// The records of the last entry. The next step of garbage collection deletes as many, and so
+    /// keeps up. Apply thread only.
+    private int writtenRecords;
 
     private MvccStore(
             ByteStore bytes, ChangeFeed feed, StoreSettings settings, LeaseListener leases) {
@@ -117,6 +122,7 @@ public final class MvccStore implements Store {
                 lastMove = applied.metadata().position().revision();
             }
             state.write(batch, applied.metadata(), applied.changesDefinitions());
+            writtenRecords = batch.count();
             isWritten = true;
         } finally {
             batch.clear();
@@ -129,7 +135,7 @@ public final class MvccStore implements Store {
             long changes = settingChanges + 1;
             settingChanges = changes;
         }
-        changedKeys = applied.changedKeys();
+
         feed.publish(applied.revised(), applied.metadata().floors().kv());
         applied.leases().forEach(leases::changed);
         if (!before.large().sets().isEmpty()) {
@@ -157,6 +163,21 @@ public final class MvccStore implements Store {
     @Override
     public void prefetch(LongFunction<@Nullable List<ByteBuffer>> log) {
         window.advance(state.metadata(), log);
+    }
+
+    @Override
+    public void preload(List<ByteBuffer> commands, BooleanSupplier hasTime) {
+        try {
+            for (var command : commands) {
+                for (var key : Preloads.of(command)) {
+                    if (!hasTime.getAsBoolean() || !prefetcher.preload(key.bytes())) {
+                        return;
+                    }
+                }
+            }
+        } catch (MalformedBytesException | StorageFailure | IllegalStateException _) {
+            // The entry fails in its turn, or a checkpoint has replaced this store.
+        }
     }
 
     @Override
@@ -290,7 +311,7 @@ public final class MvccStore implements Store {
     public boolean collectGarbage() {
         var garbage =
                 new Garbage(
-                        prefetcher, state.metadata(), settings.garbagePieceRows() + changedKeys);
+                        prefetcher, state.metadata(), settings.garbagePieceRows() + writtenRecords);
         if (!garbage.isDue()) {
             return false;
         }

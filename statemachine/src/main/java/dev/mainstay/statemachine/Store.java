@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,10 @@ public interface Store extends AutoCloseable {
     /// @param log returns the commands at an index, or null if they are not at hand. It is called
     ///   only during this call, and a wrong answer changes no state
     default void prefetch(LongFunction<@Nullable List<ByteBuffer>> log) {}
+
+    /// Reads the rows of a later entry into the cache while `hasTime` holds, so that the apply
+    /// thread need not. Any thread. Changes no state, and throws nothing.
+    default void preload(List<ByteBuffer> commands, BooleanSupplier hasTime) {}
 
     /// Moves the applied index to `index`, for log entries that hold no command.
     void advance(long index, long term);

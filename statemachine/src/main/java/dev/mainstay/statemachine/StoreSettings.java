@@ -5,5 +5,5 @@ package dev.mainstay.statemachine;
 /// @param garbagePieceRows about how many rows one call of [Store#collectGarbage] deletes
 public record StoreSettings(int garbagePieceRows) {
 
-    public static final StoreSettings DEFAULT = new StoreSettings(1_000);
+    public static final StoreSettings DEFAULT = new StoreSettings(250);
 }

@@ -6,6 +6,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.com.google.common.util.concurrent.ForwardingExecutorService;
@@ -52,7 +54,10 @@ final class AppendCompletions extends ForwardingExecutorService {
     }
 
     /// Runs a request that waits for the disk. The result is usually complete.
-    <A> CompletableFuture<A> entries(Supplier<CompletableFuture<A>> request) {
+    ///
+    /// @param meanwhile uses the wait, for as long as its argument returns true
+    <A> CompletableFuture<A> entries(
+            Supplier<CompletableFuture<A>> request, Consumer<BooleanSupplier> meanwhile) {
         var waiter = new Waiter();
         if (!waiting.compareAndSet(null, waiter)) {
             return heartbeat(request);
@@ -61,7 +66,10 @@ final class AppendCompletions extends ForwardingExecutorService {
             var answer = heartbeat(request);
             var _ = answer.whenComplete((_, _) -> wake(waiter));
             var end = Deadline.in(WAIT_MAX);
-            while (!answer.isDone() && !waiter.task.isDone() && !end.hasPassed()) {
+            BooleanSupplier isWaiting =
+                    () -> !answer.isDone() && !waiter.task.isDone() && !end.hasPassed();
+            meanwhile.accept(isWaiting);
+            while (isWaiting.getAsBoolean()) {
                 LockSupport.parkNanos(this, end.remainingNanos());
             }
             return answer;

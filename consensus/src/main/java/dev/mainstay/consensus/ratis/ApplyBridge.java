@@ -18,6 +18,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
@@ -118,6 +119,9 @@ final class ApplyBridge extends BaseStateMachine {
 
     private static final int TERMS_KEPT = 16;
 
+    /// Rows that are read further ahead of apply may leave the cache before their turn.
+    private static final int PRELOADED_ENTRIES_MAX = 32;
+
     // Apply thread only.
     private long configurationTerm;
     private boolean readyIsDue;
@@ -214,6 +218,22 @@ final class ApplyBridge extends BaseStateMachine {
         } catch (RuntimeException | Error e) {
             events.failed("cannot apply the entry at index " + log.getIndex(), e);
             throw e;
+        }
+    }
+
+    /// See [StateMachine#preload].
+    void preload(List<LogEntryProto> entries, BooleanSupplier hasTime) {
+        long limit = getLastAppliedTermIndex().getIndex() + PRELOADED_ENTRIES_MAX;
+        for (var entry : entries) {
+            if (entry.getIndex() > limit || !hasTime.getAsBoolean()) {
+                return;
+            }
+            var commands =
+                    WaitingEntries.commandsOf(
+                            entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
+            if (commands != null) {
+                machine.preload(commands, hasTime);
+            }
         }
     }
 

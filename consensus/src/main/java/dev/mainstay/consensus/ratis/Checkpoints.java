@@ -3,8 +3,10 @@ package dev.mainstay.consensus.ratis;
 import dev.mainstay.consensus.LogOperationException;
 import dev.mainstay.consensus.LogOperationException.Kind;
 import dev.mainstay.consensus.StateMachine;
+import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
@@ -37,6 +39,8 @@ final class Checkpoints implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Checkpoints.class);
 
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
+    private static final Duration READING_INTERVAL = Duration.ofMillis(100);
+    private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
     /// A replay of this size takes a fraction of a second, and needs no flush.
     private static final long REPLAY_BYTES_MAX = 256 << 10;
@@ -57,6 +61,8 @@ final class Checkpoints implements AutoCloseable {
     private final ReplayCost unflushed;
 
     private boolean isReplayOver;
+    private Deadline nextReading = Deadline.now();
+    private long threadNanos;
 
     /// Held while the state is flushed.
     private final Object flushLock = new Object();
@@ -71,10 +77,16 @@ final class Checkpoints implements AutoCloseable {
         long little = plan.settings().diskReserveBytes() / KEPT_OF_RESERVE;
         this.keptWhenFull = new LogRetention(Math.min(little, kept.bytes()), kept.entries());
         this.workers = workers;
-        this.unflushed =
-                new ReplayCost(
-                        plan.settings().checkpointBytes(),
-                        ManagementFactory.getThreadMXBean()::getCurrentThreadCpuTime);
+        this.unflushed = new ReplayCost(plan.settings().checkpointBytes(), this::threadNanos);
+    }
+
+    /// Returns the apply thread's processor time, which is too costly to read for each entry.
+    private long threadNanos() {
+        if (nextReading.hasPassed()) {
+            nextReading = Deadline.in(READING_INTERVAL);
+            threadNanos = THREADS.getCurrentThreadCpuTime();
+        }
+        return threadNanos;
     }
 
     void applied(int bytes) {

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -55,6 +56,9 @@ final class GroupChanges {
         /// Marks a replica as joined, so that no later change waits for it.
         default void hasJoined(MemberId replica) {}
     }
+
+    /// Volatile: written by the thread that collects the members' reports.
+    private volatile Set<MemberId> warmingUp = Set.of();
 
     private final Followers followers;
     private final Function<Member, Fitness> fitness;
@@ -245,10 +249,18 @@ final class GroupChanges {
                                                 : Math.min(
                                                         -1,
                                                         server.priority(RatisTypes.memberId(id))))
+                                .thenComparing(id ->
+                                        said.getOrDefault(id, Fitness.UNKNOWN).canLeadFrom(keptUp)
+                                                && !warmingUp.contains(RatisTypes.memberId(id)))
                                 .thenComparingLong(
                                         id -> said.getOrDefault(id, Fitness.UNKNOWN).applied())
                                 .thenComparing(id -> followers.matchIndex(RatisTypes.memberId(id))))
                 .orElseThrow();
+    }
+
+    /// See [dev.mainstay.consensus.ReplicatedLog#setWarmingUp].
+    void setWarmingUp(Set<MemberId> members) {
+        warmingUp = Set.copyOf(members);
     }
 
     /// Adds, removes or replaces a voter. If `add` has the id of `remove`, that voter's addresses

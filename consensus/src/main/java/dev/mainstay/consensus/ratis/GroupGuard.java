@@ -96,7 +96,11 @@ final class GroupGuard implements PeerRequests {
         var answer =
                 request.getEntriesCount() == 0
                         ? completions.heartbeat(() -> appends.append(request))
-                        : completions.entries(() -> appends.append(request));
+                        : completions.entries(
+                                () -> appends.append(request),
+                                hasTime ->
+                                        ApplyBridge.of(division)
+                                                .preload(request.getEntriesList(), hasTime));
         return answer.thenApply(reply -> ApplyBridge.of(division).report().addTo(reply));
     }
 

@@ -18,7 +18,7 @@ final class PositionFile implements Closeable {
     private static final int CHECKED_BYTES = 16;
 
     private final FileChannel channel;
-    private final ByteBuffer record = ByteBuffer.allocate(CHECKED_BYTES + Integer.BYTES);
+    private final ByteBuffer record = ByteBuffer.allocateDirect(CHECKED_BYTES + Integer.BYTES);
 
     PositionFile(Path file) throws IOException {
         channel =
@@ -58,7 +58,7 @@ final class PositionFile implements Closeable {
 
     private int checksum() {
         var crc = new CRC32C();
-        crc.update(record.array(), 0, CHECKED_BYTES);
+        crc.update(record.slice(0, CHECKED_BYTES));
         return (int) crc.getValue();
     }
 

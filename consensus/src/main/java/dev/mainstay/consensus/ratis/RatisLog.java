@@ -410,6 +410,11 @@ public final class RatisLog implements ReplicatedLog {
     }
 
     @Override
+    public void setWarmingUp(Set<MemberId> members) {
+        changes.setWarmingUp(members);
+    }
+
+    @Override
     public void changeMembers(@Nullable Member add, @Nullable MemberId remove, Duration timeout)
             throws LogOperationException, InterruptedException {
         changes.change(lifecycle.running(), add, remove, timeout);

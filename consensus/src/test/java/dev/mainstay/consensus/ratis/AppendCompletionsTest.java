@@ -34,18 +34,20 @@ class AppendCompletionsTest {
     @Test
     void entries_areCompletedByTheReceiver_notByTheLogsWriter() {
         var answer =
-                completions.entries(() -> {
-                    var appended = append();
-                    CompletableFuture.runAsync(() -> onDisk.complete(true), pool).join();
-                    return appended;
-                });
+                completions.entries(
+                        () -> {
+                            var appended = append();
+                            CompletableFuture.runAsync(() -> onDisk.complete(true), pool).join();
+                            return appended;
+                        },
+                        _ -> {});
 
         assertThat(answer).isCompletedWithValue(receiver);
     }
 
     @Test
     void aSlowDisk_letsTheReceiverGo_andThePoolCompletesTheRequest() throws Exception {
-        var answer = completions.entries(this::append);
+        var answer = completions.entries(this::append, _ -> {});
         assertThat(answer).isNotDone();
 
         onDisk.complete(true);

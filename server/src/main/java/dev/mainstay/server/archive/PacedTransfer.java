@@ -1,6 +1,7 @@
 package dev.mainstay.server.archive;
 
 import dev.mainstay.server.archive.store.TransferMonitor;
+import dev.mainstay.support.BackgroundPacer;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -29,6 +30,7 @@ final class PacedTransfer implements TransferMonitor {
 
     @Override
     public void transferred(long bytes) throws IOException {
+        BackgroundPacer.pace();
         long now = System.nanoTime();
         try {
             monitor.transferred(bytes);

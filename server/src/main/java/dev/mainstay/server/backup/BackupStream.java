@@ -4,6 +4,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import dev.mainstay.client.proto.SnapshotResponse;
 import dev.mainstay.consensus.DurableFiles;
 import dev.mainstay.statemachine.storage.StorageFailure;
+import dev.mainstay.support.BackgroundPacer;
 import dev.mainstay.support.BlockOutputStream;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -100,6 +101,7 @@ final class BackupStream {
         }
 
         private void send(byte[] blob) throws IOException {
+            BackgroundPacer.pace();
             while (!call.isReady() && !call.isCancelled()) {
                 wake.acquireUninterruptibly();
             }

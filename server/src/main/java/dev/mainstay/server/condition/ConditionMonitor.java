@@ -13,6 +13,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -73,6 +74,9 @@ public final class ConditionMonitor implements MemberConditions, AutoCloseable {
 
     private volatile Survey survey = new Survey(List.of(), Map.of());
     private volatile Assessment assessment = Assessment.NONE;
+
+    /// Volatile: set by the thread that starts the node.
+    private volatile BooleanSupplier isWarmingUp = () -> true;
 
     public ConditionMonitor(LocalNode local, PortProbes probes, Duration electionTimeout) {
         this.local = local;
@@ -160,6 +164,7 @@ public final class ConditionMonitor implements MemberConditions, AutoCloseable {
                         .setLeading(local.gateway.leadingTerm() != 0)
                         .setCommitted(committed)
                         .setBusy(loop.isBusy())
+                        .setWarmingUp(isWarmingUp.getAsBoolean())
                         .setNetworkMillis(networkMillis())
                         .setDiskFull(local.log.isDiskFull())
                         .setLagMillis(lag.update(now, known, local.applied.getAsLong()));
@@ -212,6 +217,14 @@ public final class ConditionMonitor implements MemberConditions, AutoCloseable {
         var before = assessment;
         assessment = next;
         local.log.avoidLeaders(next.avoided());
+        var warmingUp = new HashSet<MemberId>();
+        survey.reports()
+                .forEach((member, report) -> {
+                    if (report.getWarmingUp()) {
+                        warmingUp.add(member);
+                    }
+                });
+        local.log.setWarmingUp(warmingUp);
         if (before.unreliable().isEmpty() && !next.unreliable().isEmpty()) {
             LOG.warn("a member is unreliable: {}", String.join("; ", next.problems()));
         } else if (!before.unreliable().isEmpty() && next.unreliable().isEmpty()) {
@@ -274,6 +287,11 @@ public final class ConditionMonitor implements MemberConditions, AutoCloseable {
     @Override
     public List<String> problems() {
         return List.copyOf(assessment.problems());
+    }
+
+    @Override
+    public void reportWarmup(BooleanSupplier isRunning) {
+        isWarmingUp = isRunning;
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.mainstay.server.gateway;
 
 import dev.mainstay.consensus.MemberId;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /// What this node knows about the condition of each member, itself included. No method blocks.
@@ -51,4 +52,7 @@ public interface MemberConditions {
     /// Adds a check of this node, which runs every second and must not block. It returns warnings
     /// that `ha.health` shows on every member, each after this node's name.
     default void addCheck(Supplier<List<String>> warnings) {}
+
+    /// Sets how this node knows that its warm-up has not ended, which it tells the other members.
+    default void reportWarmup(BooleanSupplier isRunning) {}
 }

@@ -21,6 +21,7 @@ public final class PendingCommand {
     /// Only the retries of one client share a transaction id, so a few are enough.
     private static final int LISTENERS_MAX = 100;
 
+    final long beganNanos = System.nanoTime();
     private final TxnId id;
     private final byte[] command;
     private final Footprint footprint;

@@ -13,7 +13,9 @@ import dev.mainstay.statemachine.command.CommandCodec;
 import dev.mainstay.statemachine.command.CommandResult;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.command.Verdict;
+import dev.mainstay.support.BackgroundBudget;
 import dev.mainstay.support.Deadline;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
@@ -221,6 +223,7 @@ final class PendingCommands implements AwaitedTransactions {
         watchers.applied(results);
         var answers = new ArrayList<Answer>();
         if (!byId.isEmpty()) {
+            sampleWait(results);
             for (var result : results) {
                 answer(at, result, answers);
             }
@@ -233,6 +236,19 @@ final class PendingCommands implements AwaitedTransactions {
             answers.forEach(a -> deliver(a.listener, a.outcome));
             due.forEach(PendingCommands::runIsolated);
         });
+    }
+
+    /// Reports the wait of the entry's first command from this node, which has waited longest.
+    private void sampleWait(List<CommandResult> results) {
+        for (var result : results) {
+            var call = byId.get(result.id());
+            if (call != null) {
+                BackgroundBudget.OF_PROCESS.noteCommand(
+                        System.nanoTime() - call.beganNanos,
+                        CommandCodec.isShortTransaction(ByteBuffer.wrap(call.command())));
+                return;
+            }
+        }
     }
 
     static void deliver(Consumer<Outcome> listener, Outcome outcome) {

@@ -8,17 +8,22 @@ import dev.mainstay.consensus.RecentTimes;
 import dev.mainstay.consensus.StateMachine;
 import dev.mainstay.consensus.WaitingEntries;
 import dev.mainstay.statemachine.Store;
+import dev.mainstay.statemachine.command.CommandCodec;
 import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.mvcc.Position;
 import dev.mainstay.statemachine.storage.StorageFailure;
+import dev.mainstay.support.BackgroundBudget;
+import dev.mainstay.support.BackgroundPacer;
 import dev.mainstay.support.CrashPoint;
 import dev.mainstay.support.Deadline;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,11 +35,11 @@ import org.slf4j.LoggerFactory;
 /// write in the next local read.
 public final class GroupStateMachine implements StateMachine, AutoCloseable {
 
-    /// Garbage is collected between entries, this many steps after each.
-    private static final int GARBAGE_STEPS_MAX = 4;
+    /// How long further steps of garbage collection follow the one step after each entry.
+    private static final Duration BUSY_MAX = Duration.ofMillis(1);
 
-    /// How long garbage is collected after an entry with one command that changed no key, such as a
-    /// new floor. The group is then probably idle.
+    /// The same after an entry with one command that changed no key, such as a new floor. The group
+    /// is then probably idle.
     private static final Duration IDLE_MAX = Duration.ofMillis(10);
 
     /// The same while the disk is full. One large transaction may have left millions of rows to
@@ -126,6 +131,9 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
                         awaited::isAwaited);
         applyTimes.add(System.nanoTime() - begin);
         awaited.applied(at, results, applied.advance(index));
+        if (!results.isEmpty() && CommandCodec.isShortTransaction(entry.commands().getLast())) {
+            BackgroundBudget.OF_PROCESS.noteShortRequest();
+        }
         collectGarbage(
                 results.size() == 1
                         && !(results.getFirst().verdict() instanceof Verdict.Committed));
@@ -134,6 +142,11 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     @Override
     public void prefetch(WaitingEntries waiting) {
         store.prefetch(waiting::commandsAt);
+    }
+
+    @Override
+    public void preload(List<ByteBuffer> commands, BooleanSupplier hasTime) {
+        store.preload(commands, hasTime);
     }
 
     @Override
@@ -250,13 +263,14 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
 
     /// Collects a bounded amount of garbage; the rest waits for the next entry.
     private void collectGarbage(boolean isIdle) {
-        var end = Deadline.in(isDiskFull ? DISK_FULL_MAX : IDLE_MAX);
-        int step = 0;
-        while (step < GARBAGE_STEPS_MAX || (isIdle && !end.hasPassed())) {
-            if (!store.collectGarbage()) {
-                return;
+        if (store.collectGarbage()) {
+            var most =
+                    isDiskFull ? DISK_FULL_MAX : BackgroundPacer.isYielding() ? BUSY_MAX : IDLE_MAX;
+            var end = Deadline.in(isIdle ? most : BUSY_MAX);
+            boolean isLeft = true;
+            while (isLeft && !end.hasPassed()) {
+                isLeft = store.collectGarbage();
             }
-            step++;
         }
     }
 

@@ -32,6 +32,7 @@ import dev.mainstay.sql.txn.ReplacedDefinitions;
 import dev.mainstay.sql.txn.RetainedRanges;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
+import dev.mainstay.support.BackgroundPacer;
 import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,7 +43,6 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,10 +52,6 @@ import org.slf4j.LoggerFactory;
 final class SqlUpkeep implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SqlUpkeep.class);
-
-    /// After deleting one batch of a dropped table, pause this many times as long, so that other
-    /// writers get the log.
-    private static final int PAUSE_FACTOR = 3;
 
     private static final Duration CLEANUP_MAX = Duration.ofSeconds(2);
 
@@ -277,7 +273,7 @@ final class SqlUpkeep implements AutoCloseable {
             if (end.hasPassed()) {
                 return;
             }
-            LockSupport.parkNanos(PAUSE_FACTOR * (System.nanoTime() - piece));
+            BackgroundPacer.paceCommand(System.nanoTime() - piece);
             piece = System.nanoTime();
         }
     }

@@ -6,6 +6,7 @@ import dev.mainstay.server.telemetry.MutedThreads;
 import dev.mainstay.server.warmup.client.TypicalTransactions;
 import dev.mainstay.server.warmup.client.WireClient;
 import dev.mainstay.sql.memory.SqlThreads;
+import dev.mainstay.support.BackgroundPacer;
 import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -24,11 +26,15 @@ import org.slf4j.LoggerFactory;
 /// compiled a leader's code when the first clients come, or when this follower is elected.
 ///
 /// The work is done in short bursts on a thread of its own. A burst begins after a pause in which
-/// the node served no client and the processors were mostly idle, and ends when a client comes.
+/// the node served no client and the processors were mostly idle, and ends when a client comes. A
+/// follower's clients run no leader's code, so it goes on beside them, as background work.
 public final class IdleWarmup implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(IdleWarmup.class);
     private static final double LOAD_MAX = 0.4;
+
+    /// A busy follower warms up if so many processors are free for the bursts and the compilers.
+    private static final double FREE_PROCESSORS_MIN = 1.2;
 
     /// While the machine is busy, the pauses double up to this multiple.
     private static final int BACKOFF_MAX = 16;
@@ -67,7 +73,13 @@ public final class IdleWarmup implements AutoCloseable {
     /// @param clientCommits how many SQL transactions have written through the real node
     /// @param load the busy share of the processors since the last call, or a negative number if it
     ///   is not known
-    record Signals(LongSupplier clientWork, LongSupplier clientCommits, DoubleSupplier load) {}
+    /// @param followerLoadMax the load up to which the node warms up even beside clients; negative
+    ///   while it leads
+    record Signals(
+            LongSupplier clientWork,
+            LongSupplier clientCommits,
+            DoubleSupplier load,
+            DoubleSupplier followerLoadMax) {}
 
     IdleWarmup(Limits limits, Signals signals, Path unused) {
         this.limits = limits;
@@ -78,9 +90,20 @@ public final class IdleWarmup implements AutoCloseable {
     /// Returns a warm-up that has not started. See [Signals] for the suppliers.
     ///
     /// @param unused a path at which there is no file, and none will be made
-    public static IdleWarmup of(LongSupplier clientWork, LongSupplier clientCommits, Path unused) {
+    public static IdleWarmup of(
+            LongSupplier clientWork,
+            LongSupplier clientCommits,
+            BooleanSupplier leads,
+            Path unused) {
         var system = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
-        var signals = new Signals(clientWork, clientCommits, system::getCpuLoad);
+        double loadMax =
+                Math.max(LOAD_MAX, 1 - FREE_PROCESSORS_MIN / system.getAvailableProcessors());
+        var signals =
+                new Signals(
+                        clientWork,
+                        clientCommits,
+                        system::getCpuLoad,
+                        () -> leads.getAsBoolean() ? -1 : loadMax);
         return new IdleWarmup(Limits.DEFAULT, signals, unused);
     }
 
@@ -100,7 +123,7 @@ public final class IdleWarmup implements AutoCloseable {
         return transactions.get();
     }
 
-    boolean isRunning() {
+    public boolean isRunning() {
         return thread.isAlive();
     }
 
@@ -133,8 +156,15 @@ public final class IdleWarmup implements AutoCloseable {
     private void runBurst(TypicalTransactions load) throws IOException {
         long work = signals.clientWork.getAsLong();
         var end = Deadline.in(limits.burst);
-        while (!end.hasPassed() && isNeeded() && signals.clientWork.getAsLong() == work) {
+        while (!end.hasPassed()
+                && isNeeded()
+                && (signals.followerLoadMax.getAsDouble() >= 0
+                        || signals.clientWork.getAsLong() == work)) {
+            long began = System.nanoTime();
             load.runRound();
+            if (signals.clientWork.getAsLong() != work) {
+                BackgroundPacer.paceCommand(System.nanoTime() - began);
+            }
             transactions.addAndGet(TypicalTransactions.PER_ROUND);
         }
     }
@@ -153,7 +183,8 @@ public final class IdleWarmup implements AutoCloseable {
             long work = signals.clientWork.getAsLong();
             if (sleep(limits.pause.multipliedBy(backoff))) {
                 double load = signals.load.getAsDouble();
-                if (load >= 0 && load <= LOAD_MAX && signals.clientWork.getAsLong() == work) {
+                boolean isIdle = load <= LOAD_MAX && signals.clientWork.getAsLong() == work;
+                if (load >= 0 && (isIdle || load <= signals.followerLoadMax.getAsDouble())) {
                     return true;
                 }
             }

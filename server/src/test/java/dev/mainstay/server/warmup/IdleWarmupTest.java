@@ -61,7 +61,7 @@ class IdleWarmupTest {
         var level = root.getLevel();
         root.setLevel(ch.qos.logback.classic.Level.INFO);
         root.addAppender(journal);
-        try (var warmup = start(limits(40), new Signals(() -> 0, () -> 0, load(0)))) {
+        try (var warmup = start(limits(40), new Signals(() -> 0, () -> 0, load(0), () -> -1))) {
             Await.until("the warm-up ends", () -> !warmup.isRunning());
 
             // The threads of other tests' nodes may still write.
@@ -86,7 +86,11 @@ class IdleWarmupTest {
         var isServing = new AtomicBoolean();
         var statements = new AtomicLong();
         var signals =
-                new Signals(() -> statements.addAndGet(isServing.get() ? 1 : 0), () -> 0, load(0));
+                new Signals(
+                        () -> statements.addAndGet(isServing.get() ? 1 : 0),
+                        () -> 0,
+                        load(0),
+                        () -> -1);
         var warmup = start(limits(Integer.MAX_VALUE), signals);
         try (warmup) {
             Await.until("the warm-up runs", () -> warmup.transactions() > 0);
@@ -105,13 +109,26 @@ class IdleWarmupTest {
     @Test
     void waitsWhileTheMachineIsBusy_andEndsWhenClientsHaveWarmedTheNode() {
         var commits = new AtomicLong();
-        try (var warmup = start(limits(40), new Signals(() -> 0, commits::get, load(0.6)))) {
+        try (var warmup =
+                start(limits(40), new Signals(() -> 0, commits::get, load(0.6), () -> -1))) {
             awaitPauses();
             assertThat(warmup.isRunning()).isTrue();
 
             commits.set(40);
             Await.until("the warm-up ends", () -> !warmup.isRunning());
             assertThat(warmup.transactions()).isZero();
+        }
+    }
+
+    @Test
+    void aFollowerWithFreeProcessors_warmsUpBesideItsClients() {
+        var statements = new AtomicLong();
+        try (var warmup =
+                start(
+                        limits(40),
+                        new Signals(statements::incrementAndGet, () -> 0, load(0.6), () -> 0.7))) {
+            Await.until("the warm-up ends", () -> !warmup.isRunning());
+            assertThat(warmup.transactions()).isEqualTo(40);
         }
     }
 }

@@ -26,14 +26,6 @@ public record AppliedEntry(
 
     public static final long ENDED = -1;
 
-    public int changedKeys() {
-        int count = 0;
-        for (var revision : revised) {
-            count += revision.changes().size();
-        }
-        return count;
-    }
-
     /// Returns whether the entry may have written a key of [CatalogPrefix#MOVED_ROW].
     public boolean mayMoveRows() {
         for (var revision : revised) {

@@ -10,6 +10,7 @@ import dev.mainstay.statemachine.mvcc.OutcomeRow;
 import dev.mainstay.statemachine.storage.ByteBatch;
 import dev.mainstay.statemachine.storage.ByteReader;
 import dev.mainstay.statemachine.storage.ColumnFamily;
+import dev.mainstay.statemachine.tuning.Thresholds;
 import java.util.Arrays;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,9 @@ import org.jspecify.annotations.Nullable;
 ///   The other rows of node-generated ids never overlap, so an id can only be in the last row that
 ///   starts at or before it.
 /// - A node-generated id whose counter exceeds every stored counter of its incarnation and its slot
-///   cannot be stored. That is the only conclusion drawn from memory.
+///   cannot be stored.
+/// - The latest verdicts are cached, because a commit that has taken a row early names its
+///   predecessor's id.
 public final class Outcomes {
 
     private static final long COUNTER_MASK = (1L << TxnId.COUNTER_BITS) - 1;
@@ -34,7 +37,19 @@ public final class Outcomes {
     /// before the commit. Counters that differ by less than this fall into different slots.
     private static final int SLOTS = 256;
 
+    private static final int CACHED = Thresholds.of(1_024, 4);
+
+    /// @param revision the last revision of the verdict's entry
+    private record Cached(TxnId id, long revision, byte[] verdict) {}
+
+    /// A conflict names a key, which may be long.
+    private static final int CACHED_BYTES_MAX = 64;
+
     private final ByteReader rows;
+    private final @Nullable Cached[] cached = new Cached[CACHED];
+
+    /// The last revision of the entry that is being applied.
+    private long freshRevision;
 
     /// Per incarnation and slot, a counter that no stored one exceeds, or [#NONE].
     private final TreeMap<Long, long[]> greatest = new TreeMap<>();
@@ -48,7 +63,7 @@ public final class Outcomes {
 
     /// Looks up a transaction's verdict in a snapshot. Runs on any thread.
     public static @Nullable Verdict stored(ByteReader rows, TxnId id, long floor) {
-        var verdict = new Outcomes(rows).read(id, floor);
+        var verdict = read(rows, id, floor);
         return verdict == null ? null : VerdictCodec.decode(verdict);
     }
 
@@ -56,9 +71,13 @@ public final class Outcomes {
     /// forgotten.
     @Nullable Verdict find(TxnId id, long floor) {
         var verdict = fresh.get(id);
+        var known = cached[cacheSlot(id)];
+        if (verdict == null && known != null && known.id.equals(id) && known.revision >= floor) {
+            verdict = known.verdict;
+        }
         if (verdict == null
                 && (!id.isNodeGenerated() || rows.bypassesCaches() || mayBeStored(id, floor))) {
-            verdict = read(id, floor);
+            verdict = read(rows, id, floor);
         }
         return verdict == null ? null : VerdictCodec.decode(verdict);
     }
@@ -73,6 +92,7 @@ public final class Outcomes {
         if (fresh.isEmpty()) {
             return;
         }
+        freshRevision = revision;
         var age = new ByteSink(16);
         var run = new RowBuilder(batch, revision);
         for (var entry : fresh.entrySet()) {
@@ -87,9 +107,14 @@ public final class Outcomes {
                 ColumnFamily.OUTCOME_AGE, MetaRows.outcomeAge(revision, index), age.toByteArray());
     }
 
-    /// Updates the cached counters after the batch was written.
+    /// Updates the caches after the batch was written.
     void settle() {
-        for (var id : fresh.keySet()) {
+        for (var entry : fresh.entrySet()) {
+            var id = entry.getKey();
+            boolean isCached =
+                    entry.getValue().length <= CACHED_BYTES_MAX && !rows.bypassesCaches();
+            cached[cacheSlot(id)] =
+                    isCached ? new Cached(id, freshRevision, entry.getValue()) : null;
             var counters = id.isNodeGenerated() ? greatest.get(incarnation(id)) : null;
             if (counters != null) {
                 counters[slot(id)] = Math.max(counters[slot(id)], counter(id));
@@ -109,7 +134,7 @@ public final class Outcomes {
     private boolean mayBeStored(TxnId id, long floor) {
         var counters = greatest.get(incarnation(id));
         if (counters == null) {
-            var last = lastRow(new TxnId(0, id.low() | COUNTER_MASK), floor);
+            var last = lastRow(rows, new TxnId(0, id.low() | COUNTER_MASK), floor);
             counters = new long[SLOTS];
             Arrays.fill(
                     counters,
@@ -119,15 +144,15 @@ public final class Outcomes {
         return counter(id) <= counters[slot(id)];
     }
 
-    private byte @Nullable [] read(TxnId id, long floor) {
+    private static byte @Nullable [] read(ByteReader rows, TxnId id, long floor) {
         if (!id.isNodeGenerated()) {
-            return storedByClient(id, floor);
+            return storedByClient(rows, id, floor);
         }
-        var last = lastRow(id, floor);
+        var last = lastRow(rows, id, floor);
         return last == null ? null : last.row.verdict(id.low() - last.first);
     }
 
-    private byte @Nullable [] storedByClient(TxnId id, long floor) {
+    private static byte @Nullable [] storedByClient(ByteReader rows, TxnId id, long floor) {
         var value = rows.get(ColumnFamily.OUTCOME, key(id));
         var row = value == null ? null : OutcomeRow.decode(value);
         return row == null || row.revision() < floor ? null : row.verdict(0);
@@ -138,7 +163,7 @@ public final class Outcomes {
 
     /// Returns the last row at or above the floor that starts at or before `id`, within the same
     /// incarnation.
-    private @Nullable KeyedRow lastRow(TxnId id, long floor) {
+    private static @Nullable KeyedRow lastRow(ByteReader rows, TxnId id, long floor) {
         var from = firstOfIncarnation(id);
         try (var last = rows.scan(ColumnFamily.OUTCOME, key(from), successor(id), true)) {
             while (last.next()) {
@@ -161,6 +186,10 @@ public final class Outcomes {
 
     private static long counter(TxnId id) {
         return id.low() & COUNTER_MASK;
+    }
+
+    private static int cacheSlot(TxnId id) {
+        return Math.floorMod(id.low(), CACHED);
     }
 
     private static int slot(TxnId id) {

@@ -2,8 +2,11 @@ package dev.mainstay.statemachine.apply;
 
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
+import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.mvcc.StateReader;
 import dev.mainstay.statemachine.mvcc.Version;
+import dev.mainstay.statemachine.mvcc.VersionRecords;
+import dev.mainstay.statemachine.storage.ByteStore;
 import dev.mainstay.statemachine.tuning.Thresholds;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -83,7 +86,9 @@ final class VersionCache {
     }
 
     private void cache(Key key, Version version) {
-        if (isBypassed || version.value().length > VALUE_BYTES_MAX) {
+        if (isBypassed
+                || version.value().length > VALUE_BYTES_MAX
+                || isSmallRow(key, version.value())) {
             evict(key);
             return;
         }
@@ -94,6 +99,14 @@ final class VersionCache {
             newer = new LinkedHashMap<>();
             bytes = 0;
         }
+    }
+
+    /// Returns whether this is a SQL row that the byte store caches. Sessions and [Preloads] put it
+    /// there, and a second copy would only burden the JVM's collector.
+    static boolean isSmallRow(Key key, byte[] value) {
+        return Keyspace.isSql(key.bytes())
+                && key.length() + VersionRecords.SQL_HEADER + value.length
+                        <= ByteStore.CACHED_ROW_BYTES_MAX;
     }
 
     /// Empties the cache, because a large commit may have changed any key.

@@ -73,7 +73,33 @@ public final class CommandCodec {
     private static final int EXPECT_REVISION = 2;
     private static final int EXPECT_WRITTEN_BY = 3;
 
+    private static final int SHORT_BYTES_MAX = 16 << 10;
+
+    /// Where the varint `since` begins, which the flags of a commit follow.
+    private static final int SINCE_OFFSET = 2 + 2 * Long.BYTES;
+
     private CommandCodec() {}
+
+    /// Returns whether a command is a small transaction of a client, without decoding it. Unlike
+    /// the engine's own commits, those of SQL clients hold locks.
+    public static boolean isShortTransaction(ByteBuffer command) {
+        if (command.remaining() > SHORT_BYTES_MAX) {
+            return false;
+        }
+        if (!isCommit(command)) {
+            return command.get(command.position() + 1) == KV_TXN;
+        }
+        int at = command.position() + SINCE_OFFSET;
+        while (command.get(at) < 0) {
+            at++;
+        }
+        return command.get(at + 1) == HAS_TERM;
+    }
+
+    /// Returns whether the bytes begin like a [Commit].
+    public static boolean isCommit(ByteBuffer command) {
+        return command.remaining() > 1 && command.get(command.position() + 1) == COMMIT;
+    }
 
     public static byte[] encode(Command command) {
         var sink = new ByteSink(256);

@@ -1,5 +1,6 @@
 package dev.mainstay.statemachine.storage;
 
+import dev.mainstay.statemachine.tuning.Thresholds;
 import java.nio.file.Path;
 import java.util.Map;
 
@@ -9,6 +10,8 @@ import java.util.Map;
 ///
 /// Every disk failure is a [StorageFailure], after which the store accepts no more writes.
 public interface ByteStore extends ByteReader, AutoCloseable {
+    /// The most bytes of a key and its value that a read by key leaves in a cache on the heap.
+    int CACHED_ROW_BYTES_MAX = Thresholds.of(448, 48);
 
     /// Opens the store in `directory`, or creates an empty one.
     static ByteStore open(Path directory, RocksSettings settings) {

@@ -18,7 +18,7 @@ final class DiskWaits {
     private static final int FREQUENT = 64;
     private static final int LEVEL_MAX = 1_024;
 
-    private static final Duration SAMPLE_INTERVAL = Duration.ofMillis(100);
+    private static final Duration SAMPLE_INTERVAL = Duration.ofMillis(500);
 
     private final LongSupplier fetched;
 

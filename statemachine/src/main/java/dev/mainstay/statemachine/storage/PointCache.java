@@ -16,10 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// such a reader uses or fills the slot.
 final class PointCache {
 
+    /// The cache holds 17 MB at most.
     private static final int SLOT_BITS = Thresholds.of(15, 3);
-
-    /// The most bytes of a key and its value, so the cache holds 17 MB at most.
-    private static final int BYTES_MAX = Thresholds.of(448, 48);
 
     /// The key is null in an empty slot, and the value is null for a key that does not exist.
     private static final class Slot {
@@ -120,7 +118,7 @@ final class PointCache {
     }
 
     private static boolean fits(byte[] key, int valueBytes) {
-        return valueBytes <= BYTES_MAX - key.length;
+        return valueBytes <= ByteStore.CACHED_ROW_BYTES_MAX - key.length;
     }
 
     private static byte @Nullable [] copy(byte @Nullable [] value) {

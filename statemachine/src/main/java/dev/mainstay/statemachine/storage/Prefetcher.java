@@ -1,6 +1,8 @@
 package dev.mainstay.statemachine.storage;
 
 import dev.mainstay.statemachine.storage.ReadPlan.Row;
+import dev.mainstay.support.Deadline;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -44,6 +46,10 @@ public final class Prefetcher implements ByteReader, AutoCloseable {
     /// So many cache hits weigh as much as one fast miss. Prefetching itself causes hits.
     private static final int HITS_PER_SAMPLE = 64;
 
+    /// After a slow preload, the writer reads for itself for so many times as long. It then notices
+    /// a slow disk, and few acknowledgements of entries wait for a read.
+    private static final int PRELOAD_PAUSE_FACTOR = 8;
+
     private final ByteReader stored;
     private final ParallelReads threads = new ParallelReads();
 
@@ -51,6 +57,9 @@ public final class Prefetcher implements ByteReader, AutoCloseable {
     private final DiskWaits waits = new DiskWaits(DiskWaits::fetchedBytes);
 
     private int hits;
+
+    /// Volatile: written by the threads that preload.
+    private volatile Deadline nextPreload = Deadline.now();
 
     /// The plan of the current work, until it is built.
     private @Nullable Supplier<ReadPlan> unbuilt;
@@ -83,6 +92,21 @@ public final class Prefetcher implements ByteReader, AutoCloseable {
     /// Returns whether the writer's recent reads have often waited for the disk.
     public boolean isWaitingForDisk() {
         return waits.areFrequent();
+    }
+
+    /// Reads a row of [ColumnFamily#CURRENT] ahead of the writer, on any thread. Returns false and
+    /// reads nothing while reads wait for the disk, since only parallel reads keep up then.
+    public boolean preload(byte[] key) {
+        long begun = System.nanoTime();
+        if (isWaitingForDisk() || bypassesCaches() || !nextPreload.hasPassedAt(begun)) {
+            return false;
+        }
+        var _ = stored.get(ColumnFamily.CURRENT, key);
+        long nanos = System.nanoTime() - begun;
+        if (nanos >= SLOW_NANOS) {
+            nextPreload = Deadline.in(Duration.ofNanos(PRELOAD_PAUSE_FACTOR * nanos));
+        }
+        return true;
     }
 
     /// Starts the first reads of later work, and returns about how many rows they cover.
@@ -188,9 +212,12 @@ public final class Prefetcher implements ByteReader, AutoCloseable {
 
     /// Runs on a thread of the pool.
     private int load(Row row) {
+        long sleeps = ThreadSleeps.count();
         long begun = System.nanoTime();
         int bytes = stored.load(row.family(), row.key());
-        countRead(System.nanoTime() - begun);
+        long nanos = System.nanoTime() - begun;
+        // So many threads often wait for a processor, which would keep prefetching on for ever.
+        countRead(sleeps != ThreadSleeps.UNKNOWN && sleeps == ThreadSleeps.count() ? 0 : nanos);
         return bytes;
     }
 

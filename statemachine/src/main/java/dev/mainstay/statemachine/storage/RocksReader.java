@@ -94,10 +94,12 @@ record RocksReader(
     }
 
     private RowCache.@Nullable Page pageOf(byte[] key) {
-        var page = database.rowCache.pageOf(key);
-        return page != null && (snapshot == null || page.since <= snapshot.getSequenceNumber())
-                ? page
-                : null;
+        if (snapshot == null) {
+
+            return database.rowCache.hintedPageOf(key);
+        }
+        var page = database.rowCache.pageOfAndHint(key);
+        return page != null && page.since <= snapshot.getSequenceNumber() ? page : null;
     }
 
     /// Returns whether recent reads have often waited for the disk.

@@ -12,6 +12,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,8 @@ public final class RowCache {
     /// A page's bounds, its objects and its entry in the map.
     private static final int PAGE_OVERHEAD = 400;
 
+    private static final int HINT_BITS = Thresholds.of(9, 2);
+
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(20);
     private static final Duration SWEEP = Duration.ofSeconds(1);
 
@@ -50,6 +53,12 @@ public final class RowCache {
 
     private final ConcurrentSkipListMap<byte[], Page> pages =
             new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
+
+    /// The pages of keys that were read lately, by the keys' hashes. A search of [#pages] waits for
+    /// memory at each step, and the writer would make two for each row.
+    private final AtomicReferenceArray<@Nullable Page> hints =
+            new AtomicReferenceArray<>(1 << HINT_BITS);
+
     private final RecentWrites recent = new RecentWrites();
     private final Lock writeLock;
 
@@ -65,8 +74,9 @@ public final class RowCache {
         final long since;
         private final int weight;
 
-        /// Soft, because the largest log entry needs nearly the whole heap.
-        private final SoftReference<PackedRows> rows;
+        /// Soft, because the largest log entry needs nearly the whole heap. Null once the page is
+        /// being removed. Volatile: written by the thread that removes it.
+        private volatile @Nullable SoftReference<PackedRows> rows;
 
         /// Written by each reader of the page.
         private volatile long usedAt = System.nanoTime();
@@ -87,7 +97,8 @@ public final class RowCache {
         }
 
         @Nullable PackedRows rows() {
-            return rows.get();
+            var held = rows;
+            return held == null ? null : held.get();
         }
 
         /// Like [#rows], and notes that the page is in use.
@@ -139,6 +150,27 @@ public final class RowCache {
     @Nullable Page pageOf(byte[] key) {
         var entry = pages.isEmpty() ? null : pages.floorEntry(key);
         return entry != null && isBefore(key, entry.getValue().to) ? entry.getValue() : null;
+    }
+
+    /// Like [#pageOf], and leaves a hint, because the reader may go on to change the row.
+    @Nullable Page pageOfAndHint(byte[] key) {
+        var page = pageOf(key);
+        int slot = PointCache.hash(key, HINT_BITS);
+        if (page != null && !page.equals(hints.get(slot))) {
+            hints.setRelease(slot, page);
+        }
+        return page;
+    }
+
+    /// Like [#pageOf], and faster if the key was read lately.
+    @Nullable Page hintedPageOf(byte[] key) {
+        var page = hints.get(PointCache.hash(key, HINT_BITS));
+        boolean fits =
+                page != null
+                        && page.rows != null
+                        && !isBefore(key, page.from)
+                        && isBefore(key, page.to);
+        return fits ? page : pageOfAndHint(key);
     }
 
     /// Returns where the last page before `key` ends, or `limit` if that is nearer.
@@ -229,7 +261,7 @@ public final class RowCache {
     /// @param batch see [PointCache#batches]
     void write(byte[] key, @Nullable ByteBuffer value, long batch) {
         recent.add(key, batch);
-        var page = pageOf(key);
+        var page = hintedPageOf(key);
         if (page != null
                 && (page.rows() == null
                         || (value != null && value.remaining() > PackedRows.BYTES_MAX)
@@ -258,6 +290,8 @@ public final class RowCache {
     }
 
     private void remove(Page page) {
+        // This comes first, so that no hint leads to a page that the writer no longer finds.
+        page.rows = null;
         if (pages.remove(page.from, page)) {
             BYTES.addAndGet(-page.counted.getAndSet(Integer.MIN_VALUE / 2));
         }

@@ -5,8 +5,12 @@ import static dev.mainstay.statemachine.storage.ColumnFamily.CURRENT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -122,5 +126,23 @@ final class LastKeysTest {
         } finally {
             writer.join();
         }
+    }
+
+    @Test
+    void keysThatOvertakeEachOther_seldomNeedALookup_andAreAllFound() {
+        makeBusy();
+        var random = new Random(1);
+        var numbers = new ArrayList<>(IntStream.range(20_000, 22_000).boxed().toList());
+        for (int from = 0; from < numbers.size(); from += 50) {
+            Collections.shuffle(numbers.subList(from, from + 50), random);
+        }
+        int lookups = 0;
+        for (int i = 0; i < numbers.size(); i++) {
+            lookups += needsNoLookup("table" + numbers.get(i)) ? 0 : 1;
+            put("table" + numbers.get(i));
+            assertThat(numbers.subList(Math.max(0, i - 400), i + 1))
+                    .noneMatch(number -> needsNoLookup("table" + number));
+        }
+        assertThat(lookups).isLessThan(numbers.size() / 10);
     }
 }

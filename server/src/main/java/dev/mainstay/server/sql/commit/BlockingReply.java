@@ -4,40 +4,48 @@ import dev.mainstay.server.gateway.WakeUp;
 import dev.mainstay.sql.error.ClusterWait;
 import dev.mainstay.sql.error.WaitEvent;
 import java.util.Objects;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// A single result that any thread delivers to the one thread that waits for it. A blocking queue
 /// would cost two locks, and every statement waits at least once.
 final class BlockingReply<T> implements WakeUp<T> {
 
-    /// Volatile: written by the thread that begins to wait. A session may have sent its command
-    /// from another thread, during an earlier statement.
-    private volatile Thread waiter = Thread.currentThread();
+    private static final WakeUpRelay WAKE_UPS = new WakeUpRelay();
+
+    private final WakeUpRelay.Sleeper sleeper = new WakeUpRelay.Sleeper();
 
     private volatile @Nullable T value;
 
     @Override
     public void accept(T given) {
         value = given;
-        if (!waiter.equals(Thread.currentThread())) {
-            LockSupport.unpark(waiter);
-        }
+        WAKE_UPS.wake(sleeper);
     }
 
     /// Returns the result, or null at the deadline of the wait.
     ///
     /// @param check runs between the pauses, and may throw
     @Nullable T poll(ClusterWait wait, Runnable check) {
-        waiter = Thread.currentThread();
-        var _ =
-                wait.untilWoken(() -> {
-                    if (value == null) {
-                        check.run();
-                    }
-                    return value != null;
-                });
+        if (!hasArrived(check)) {
+            var _ =
+                    wait.untilWoken(nanos -> {
+                        park(nanos);
+                        return hasArrived(check);
+                    });
+        }
         return value;
+    }
+
+    private boolean hasArrived(Runnable check) {
+        if (value == null) {
+            check.run();
+        }
+        return value != null;
+    }
+
+    private void park(long nanos) {
+        WAKE_UPS.park(sleeper, () -> value != null, nanos);
     }
 
     /// Returns the outcome of a write, which the gateway delivers by the write's deadline. If this
@@ -48,14 +56,14 @@ final class BlockingReply<T> implements WakeUp<T> {
     }
 
     void awaitUninterruptibly() {
-        waiter = Thread.currentThread();
+
         boolean isInterrupted = false;
         while (value == null) {
-            LockSupport.park(this);
+            park(TimeUnit.SECONDS.toNanos(1));
             isInterrupted |= Thread.interrupted();
         }
         if (isInterrupted) {
-            waiter.interrupt();
+            Thread.currentThread().interrupt();
         }
     }
 }

@@ -4,6 +4,7 @@ import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.Verdict;
+import dev.mainstay.support.BackgroundPacer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -51,8 +52,13 @@ final class BulkCommands implements ReplicatedStore.Pipeline {
     public void send(Command command, long bytes, Consumer<Verdict> check) {
         awaitAllBut(isYielding() ? 0 : IN_FLIGHT_MAX - 1);
         pacing.accept(bytes);
+        long began = System.nanoTime();
         inFlight.add(
                 new InFlight(new RetriedCommand(gateway, command, timeout, loads::note), check));
+        if (bytes >= IntentCommands.BUDGETED_BYTES_MIN && BackgroundPacer.isYielding()) {
+            finish();
+            BackgroundPacer.paceCommand(System.nanoTime() - began);
+        }
     }
 
     @Override

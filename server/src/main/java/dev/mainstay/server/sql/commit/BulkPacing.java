@@ -33,7 +33,7 @@ final class BulkPacing {
     private static final long REPORT_MILLIS = 1_500;
 
     /// Smaller commands are paced together, since each pacing may cost a round trip.
-    static final long PACED_BYTES_MIN = 32 << 10;
+    private static final long PACED_BYTES_MIN = 32 << 10;
 
     private final Gateway gateway;
     private final LeaderLink link;

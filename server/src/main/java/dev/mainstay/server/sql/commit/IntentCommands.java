@@ -13,6 +13,7 @@ import dev.mainstay.statemachine.command.Command.StageIntents;
 import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.mvcc.IntentSet;
 import dev.mainstay.statemachine.tuning.Thresholds;
+import dev.mainstay.support.BackgroundPacer;
 import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.Comparator;
@@ -22,7 +23,6 @@ import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -39,14 +39,15 @@ final class IntentCommands {
 
     private static final int FOLD_KEYS = Thresholds.of(2_500, 10);
 
-    /// What a fold counts for in the pacing.
-    private static final long FOLD_BYTES = FOLD_KEYS * 210L;
+    /// What a folded key counts for in the pacing.
+    private static final long FOLDED_KEY_BYTES = 210;
 
     /// A transaction begins to stage only while fewer transactions are unfolded, because each of
     /// them slows down reads.
     private static final int UNFOLDED_MAX = 4;
 
-    private static final long YIELD_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
+    /// A smaller command costs no more than a short transaction.
+    static final long BUDGETED_BYTES_MIN = 8 << 10;
 
     /// Uncommitted intents that have not grown for this long belong to a node that has failed.
     private static final long ABANDONED_NANOS = TimeUnit.MINUTES.toNanos(2);
@@ -158,21 +159,21 @@ final class IntentCommands {
         var first = unfolded().stream().min(order);
         if (first.isPresent()) {
             long txn = first.get().txn();
+            int keys = BackgroundPacer.rowsPerCommand(FOLD_KEYS);
             var _ =
                     propose(
-                            () -> new FoldIntents(gateway.newId(), gateway.since(), txn, FOLD_KEYS),
-                            FOLD_BYTES);
+                            () -> new FoldIntents(gateway.newId(), gateway.since(), txn, keys),
+                            keys * FOLDED_KEY_BYTES);
         }
     }
 
     private Verdict propose(Supplier<Command> command, long bytes) {
         pacing.accept(bytes);
-        long revision = gateway.since();
+
         long began = System.nanoTime();
         var outcome = new RetriedCommand(gateway, command.get(), timeout).await();
-        if (bytes >= BulkPacing.PACED_BYTES_MIN && gateway.since() != revision) {
-            // Others are writing, and get the log to themselves for a while.
-            LockSupport.parkNanos(Math.min((System.nanoTime() - began) / 2, YIELD_NANOS_MAX));
+        if (bytes >= BUDGETED_BYTES_MIN) {
+            BackgroundPacer.paceCommand(System.nanoTime() - began);
         }
         return CommitVerdicts.ofPart(outcome);
     }

@@ -13,12 +13,14 @@ import dev.mainstay.sql.memory.HeapUser;
 import dev.mainstay.sql.memory.NodeHeap;
 import dev.mainstay.sql.spill.TempFileQuota;
 import dev.mainstay.sql.type.PgType;
+import dev.mainstay.support.BackgroundPacer;
 import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +35,7 @@ public final class InterruptScope implements HeapUser.Owner, ClusterWait.Waiter 
     private final HeapUser heap;
     private final TempFileQuota files;
     private final Runnable handler = this::handleInterrupts;
+    private final BooleanSupplier isAwaited = this::isAwaited;
 
     /// Objects that the running statement references only from its stack; see [#hold].
     private final List<Object> held = new ArrayList<>();
@@ -65,6 +68,7 @@ public final class InterruptScope implements HeapUser.Owner, ClusterWait.Waiter 
         var outer = Interrupts.setHandler(handler);
         var outerWaiter = ClusterWait.setWaiter(this);
         var outerFiles = TempFileQuota.setCurrent(files);
+        var outerExemption = BackgroundPacer.exemptWhile(isAwaited);
         try {
             work.run();
         } catch (StackOverflowError | OutOfMemoryError e) {
@@ -73,6 +77,7 @@ public final class InterruptScope implements HeapUser.Owner, ClusterWait.Waiter 
             Interrupts.setHandler(outer);
             ClusterWait.setWaiter(outerWaiter);
             TempFileQuota.setCurrent(outerFiles);
+            BackgroundPacer.exemptWhile(outerExemption);
             held.clear();
         }
         end();
@@ -181,6 +186,10 @@ public final class InterruptScope implements HeapUser.Owner, ClusterWait.Waiter 
         context.waitEvent = event;
         context.cancellation.waiting = event == null ? null : Thread.currentThread();
         return before;
+    }
+
+    private boolean isAwaited() {
+        return context.node.transactions().locks().isBlocking(context.processId);
     }
 
     private void handleInterrupts() {

@@ -12,6 +12,7 @@ import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.tuning.Thresholds;
+import dev.mainstay.support.BackgroundPacer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -48,7 +49,7 @@ final class IntentStaging {
     private long keptBytes;
     private long pendingBytes;
     private long sentBytes;
-    private int partKeys = PART_KEYS_MAX;
+    private int partKeys = BackgroundPacer.rowsPerCommand(PART_KEYS_MAX);
     private int parts;
 
     IntentStaging(ReplicatedStore store) {
@@ -174,7 +175,9 @@ final class IntentStaging {
                 case Verdict.Done _ -> {
                     parts++;
                     part.clear();
-                    partKeys = Math.min(PART_KEYS_MAX, partKeys + partKeys / 8 + 1);
+                    partKeys =
+                            BackgroundPacer.rowsPerCommand(
+                                    Math.min(PART_KEYS_MAX, partKeys + partKeys / 8 + 1));
                 }
                 case Verdict.Failed(var failure, _)
                         when failure == Verdict.Failure.REQUEST_TOO_LARGE ->

@@ -12,6 +12,7 @@ import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.tuning.Thresholds;
+import dev.mainstay.support.BackgroundPacer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -36,6 +37,9 @@ final class PrivateRange {
 
     /// The most rows of a run. Short transactions wait while a member writes them to a file.
     private static final int RUN_ROWS = 100_000;
+
+    /// The same beside short transactions. So many of the smallest rows still make a file.
+    private static final int YIELDING_RUN_ROWS = 20_000;
 
     private static final byte[] NONE = {};
 
@@ -135,8 +139,13 @@ final class PrivateRange {
         return pipeline == null || pipeline.isYielding() ? host.runBytes / 3 : host.runBytes;
     }
 
+    private static int pieceBytes() {
+        return BackgroundPacer.isYielding() ? PIECE_BYTES / 8 : PIECE_BYTES;
+    }
+
     private boolean isFull(IngestRows.Builder run, byte[] key, byte[] value, int bytesMax) {
         return run.count() == RUN_ROWS
+                || (run.count() == YIELDING_RUN_ROWS && BackgroundPacer.isYielding())
                 || (run.count() > 0 && exceeds(run.bytes() + key.length + value.length, bytesMax));
     }
 
@@ -187,7 +196,7 @@ final class PrivateRange {
             }
             if (run.count() == 0) {
                 boolean isBeyond = Arrays.compareUnsigned(key, highestSent) > 0;
-                runBytes = isBeyond ? runBytes() : Math.min(host.runBytes, PIECE_BYTES / 2);
+                runBytes = isBeyond ? runBytes() : Math.min(host.runBytes, pieceBytes() / 2);
             }
             run.add(key, put.value());
         }
@@ -208,13 +217,14 @@ final class PrivateRange {
     private final class Piece {
         private final List<Write> writes = new ArrayList<>();
         private long bytes;
+        private final int bytesMax = pieceBytes();
 
         void add(Write write) {
             // A member also loads what a command deletes, and refuses the command if that is too
             // much.
             var old = write instanceof Write.Delete ? store.record(write.key().bytes()) : null;
             long size = size(write) + (old == null ? 0 : old.length / DELETED_BYTES_PER_BYTE);
-            if (exceeds(bytes + size, PIECE_BYTES)) {
+            if (exceeds(bytes + size, bytesMax)) {
                 send();
             }
             writes.add(write);

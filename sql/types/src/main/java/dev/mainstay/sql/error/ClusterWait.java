@@ -109,6 +109,11 @@ public final class ClusterWait {
         return until(PAUSE_MAX, condition);
     }
 
+    /// Repeats a call that parks this thread, which is woken for its result.
+    public boolean untilWoken(TimedCall call) {
+        return repeat(PAUSE_MAX, call);
+    }
+
     /// Repeats a blocking call until it succeeds.
     public boolean until(TimedCall call) {
         return repeat(CHECK_INTERVAL, call);

@@ -1,6 +1,8 @@
 package dev.mainstay.sql.session.admission;
 
 import dev.mainstay.sql.session.admission.AdmissionQueue.Ticket;
+import dev.mainstay.support.BackgroundBudget;
+import dev.mainstay.support.BackgroundPacer;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.util.concurrent.TimeUnit;
@@ -20,6 +22,9 @@ public final class Admission {
 
     /// For so many further slices a statement goes before those that have run longer.
     private static final int URGENT_SLICES = 10;
+
+    /// After so many further slices a statement counts as background work.
+    private static final int UNPACED_SLICES = 2;
 
     /// Reading the processor time is a system call, which short statements never make.
     private static final long MEASURE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -84,6 +89,9 @@ public final class Admission {
     }
 
     public void leave() {
+        if (ticket != null && slices == 0) {
+            BackgroundBudget.OF_PROCESS.noteShortRequest();
+        }
         release();
         ticket = null;
     }
@@ -112,6 +120,12 @@ public final class Admission {
         sliceBegan = sliceBegan == UNKNOWN ? total : sliceBegan;
         long used = total - sliceBegan;
         if (used >= SLICE_NANOS) {
+            if (slices < UNPACED_SLICES) {
+                BackgroundPacer.reset();
+            } else {
+                release();
+                BackgroundPacer.pace();
+            }
             await(control.longStatements, ++slices <= URGENT_SLICES);
         } else if (used >= MEASURE_NANOS
                 && queue.equals(control.shortStatements)

@@ -12,6 +12,7 @@ import dev.mainstay.sql.service.SessionServices;
 import dev.mainstay.sql.type.AclItem;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.ObjectNames;
+import dev.mainstay.support.BackgroundPacer;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -76,6 +77,7 @@ public final class WorkerEnv implements Env {
 
     @Override
     public void checkCancelled() {
+        BackgroundPacer.pace();
         if (isAbandoned || isUnwanted.getAsBoolean()) {
             throw abandon();
         }

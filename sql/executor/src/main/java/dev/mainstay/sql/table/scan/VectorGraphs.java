@@ -8,6 +8,7 @@ import dev.mainstay.sql.table.layout.TableLayout;
 import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.sql.type.FloatVector;
 import dev.mainstay.statemachine.mvcc.ReadView;
+import dev.mainstay.support.BackgroundPacer;
 import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -317,6 +318,7 @@ public final class VectorGraphs implements NodeHeap.Releasable {
                     return false;
                 }
                 linkNext(slot, to, rows);
+                BackgroundPacer.pace();
             }
         }
         return true;

@@ -13,6 +13,7 @@ import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.sql.type.Collator;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.mvcc.VersionRecords;
+import dev.mainstay.support.BackgroundPacer;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -153,6 +154,7 @@ public final class RowSampler {
             try (var rows = view.records(from, to, false)) {
                 for (; rows.next(); count++) {
                     Interrupts.check();
+                    BackgroundPacer.pace();
                     add.accept(rows.key(), rows.value());
                 }
             }
@@ -197,6 +199,7 @@ public final class RowSampler {
     /// @param bytes the range's estimated size; 0 if it is unknown
     private void probe(byte[] first, byte[] last, int probes, double weight, long bytes) {
         Interrupts.check();
+        BackgroundPacer.pace();
         var end = Arrays.copyOf(last, last.length + 1);
         boolean isSized = bytes >= SIZED_BYTES_MIN;
         if ((!isSized || Arrays.equals(first, last)) && readIfFew(first, end, probes, weight)) {

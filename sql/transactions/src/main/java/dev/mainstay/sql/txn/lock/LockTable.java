@@ -529,6 +529,14 @@ public final class LockTable {
         });
     }
 
+    /// Returns whether another session waits for a lock that this session holds.
+    public boolean isBlocking(int session) {
+        return read(() ->
+                waitingSessions.values().stream()
+                        .flatMap(waiter -> waiter.blockingHolders().stream())
+                        .anyMatch(holder -> holder.session == session));
+    }
+
     <T> T read(Supplier<T> work) {
         monitor.lock();
         try {

@@ -275,6 +275,11 @@ public final class LeaderLocks {
         return table.blockers(session);
     }
 
+    /// See [LockTable#isBlocking].
+    public boolean isBlocking(int session) {
+        return table.isBlocking(session);
+    }
+
     /// See [LockTable#list].
     List<LockStatus> list(IntPredicate sessions) {
         cached.recallAll(store.term());
