@@ -11,8 +11,9 @@ import java.util.List;
 /// Errors are ignored.
 final class WarmupSql {
 
-    /// Enough for prepared statements to get their generic plans.
-    private static final int ROUNDS = 10;
+    /// Enough for prepared statements to get their generic plans, and for the training run to
+    /// compile their code.
+    private static final int ROUNDS = 40;
 
     private static final List<String> STATEMENTS =
             List.of(
