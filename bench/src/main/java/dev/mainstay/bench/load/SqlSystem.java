@@ -1,6 +1,5 @@
 package dev.mainstay.bench.load;
 
-import dev.mainstay.jepsen.cluster.Clusters;
 import dev.mainstay.jepsen.cluster.MainstayCluster;
 import dev.mainstay.jepsen.cluster.NodeProcess;
 import dev.mainstay.jepsen.cluster.PostgresServers;
@@ -9,8 +8,10 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 
 /// Three running servers that `bench/compare sql` measures: a Mainstay cluster, or a PostgreSQL
@@ -33,9 +34,17 @@ record SqlSystem(
     /// @param product `postgres`, `postgres@BIN` for the programs in a folder, `mainstay`, or
     ///   `mainstay@DIR` for the build in another checkout
     static SqlSystem start(String product, Options options) throws IOException {
+        return start(product, options, Map.of());
+    }
+
+    /// @param environment further variables for the servers
+    static SqlSystem start(String product, Options options, Map<String, String> environment)
+            throws IOException {
         var parts = product.split("@", 2);
         if (parts[0].equals("mainstay")) {
-            var cluster = (MainstayCluster) Clusters.start(product, 3, options.settings());
+            var checkout = parts.length == 1 ? null : Path.of(parts[1]);
+            var cluster =
+                    MainstayCluster.startWithEnvironment(checkout, environment, options.settings());
             var ports = IntStream.range(0, 3).mapToObj(cluster::sqlPort).toList();
             var name = nameOfMainstay(parts);
             return new SqlSystem(name, true, loads(ports, options), servers(ports), cluster::close);
@@ -43,13 +52,11 @@ record SqlSystem(
         if (!parts[0].equals("postgres")) {
             throw unknown(product);
         }
-        if (parts.length == 1) {
-            var servers = PostgresServers.start(2, POSTGRES_SETTINGS.toArray(String[]::new));
-            var ports = IntStream.range(0, 3).mapToObj(servers::port).toList();
-            return postgres(loads(ports.subList(0, 1), options), servers(ports), servers::close);
-        }
-        var here = Collections.nCopies(3, Zone.LOOPBACK);
-        var servers = PostgresFromFolder.start(Path.of(parts[1]), here, POSTGRES_SETTINGS);
+        var prefix = new ArrayList<>(List.of("env"));
+        environment.forEach((name, value) -> prefix.add(name + "=" + value));
+        var here = Collections.nCopies(3, new Zone(prefix, Zone.LOOPBACK.host()));
+        var programs = parts.length == 1 ? PostgresServers.programs() : Path.of(parts[1]);
+        var servers = PostgresFromFolder.start(programs, here, POSTGRES_SETTINGS);
         return postgres(loads(List.of(servers.port()), options), servers.processes(), servers);
     }
 

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// A cluster of Mainstay nodes on this machine, run through `bin/mainstay cluster`.
 ///
@@ -80,6 +81,16 @@ public final class MainstayCluster implements KvCluster {
     /// Starts nodes of the build in another checkout, to compare two of them.
     static MainstayCluster start(Path checkout, int nodes, String... settings) throws IOException {
         return startWith(checkout, nodes, setOptions(settings), Map.of());
+    }
+
+    /// Starts three nodes with further variables in their environment.
+    ///
+    /// @param checkout null for this one
+    public static MainstayCluster startWithEnvironment(
+            @Nullable Path checkout, Map<String, String> environment, String... settings)
+            throws IOException {
+        return startWith(
+                checkout == null ? home() : checkout, 3, setOptions(settings), environment);
     }
 
     private static List<String> setOptions(String... settings) {
