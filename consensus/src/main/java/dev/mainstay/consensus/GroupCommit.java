@@ -66,6 +66,18 @@ public final class GroupCommit implements AutoCloseable {
     /// How long to wait for the next command of a client that has just received its response.
     private static final long RETURN_NANOS_MAX = 1_000_000;
 
+    /// The processors count as saturated while the thread needs so long on average to get one. A
+    /// longer wait for commands then leaves no processor idle, and saves entries.
+    private static final long SATURATED_WAKE_NANOS = 300_000;
+
+    private static final int SATURATED_COMMANDS_MIN = 3;
+    private static final long SATURATED_RETURN_NANOS_MAX = 3_000_000;
+
+    /// The mean covers about so many wake-ups, each with at most [#WAKE_NANOS_MAX].
+    private static final int WAKE_SAMPLES = 16;
+
+    private static final long WAKE_NANOS_MAX = 2_000_000;
+
     private static final long THROTTLE_POLL_NANOS = 10_000_000;
 
     private static final int WAITING_MAX = 1 << 16;
@@ -142,6 +154,9 @@ public final class GroupCommit implements AutoCloseable {
 
     /// How many commands the last entry carried. Proposer's thread only.
     private int carried = 1;
+
+    /// The mean time from a first command until the thread runs. Proposer's thread only.
+    private long wakeNanos;
 
     /// Guards the fields below it.
     private final ReentrantLock lock = new ReentrantLock();
@@ -248,6 +263,11 @@ public final class GroupCommit implements AutoCloseable {
         try {
             while (queue.isEmpty() && !isClosed) {
                 arrived.await();
+                if (!queue.isEmpty()) {
+                    long waited =
+                            Math.min(System.nanoTime() - queue.getFirst().since, WAKE_NANOS_MAX);
+                    wakeNanos += (waited - wakeNanos) / WAKE_SAMPLES;
+                }
             }
             return !isClosed;
         } finally {
@@ -259,7 +279,14 @@ public final class GroupCommit implements AutoCloseable {
     private void gather() throws InterruptedException {
         lock.lock();
         try {
-            var end = Deadline.in(carried < BUSY_COMMANDS_MIN ? GATHER_MAX : BUSY_GATHER_MAX);
+            boolean isSaturated =
+                    carried >= SATURATED_COMMANDS_MIN && wakeNanos >= SATURATED_WAKE_NANOS;
+            long returnNanos = isSaturated ? SATURATED_RETURN_NANOS_MAX : RETURN_NANOS_MAX;
+            var end =
+                    Deadline.in(
+                            isSaturated || carried >= BUSY_COMMANDS_MIN
+                                    ? BUSY_GATHER_MAX
+                                    : GATHER_MAX);
 
             int seen = 0;
             while (queue.size() < carried && queueBytes < BATCH_BYTES_MAX && !isClosed) {
@@ -270,7 +297,7 @@ public final class GroupCommit implements AutoCloseable {
                 }
                 seen = isAnyInFlight ? 0 : queue.size();
                 wanted = carried;
-                arrived.awaitNanos(isAnyInFlight ? left : Math.min(left, RETURN_NANOS_MAX));
+                arrived.awaitNanos(isAnyInFlight ? left : Math.min(left, returnNanos));
             }
         } finally {
             wanted = 1;

@@ -164,16 +164,16 @@ class GroupCommitTest {
     @Test
     void aBatch_staysBelowItsBytes_andALargeCommandGoesAlone() throws Exception {
         var flying = fillWindow();
-        propose(GroupCommit.BATCH_BYTES_MAX - 10);
-        propose(10);
-        propose(1);
-        propose(GroupCommit.BATCH_BYTES_MAX + 1);
-        propose(2);
+        int part = GroupCommit.BATCH_BYTES_MAX / 4 - 1;
+        List.of(part, part, part, part, 4, 1, part + 1, 2, GroupCommit.BATCH_BYTES_MAX + 1, 2)
+                .forEach(this::propose);
 
         flying.forEach(entry -> entry.fate().applied());
 
-        assertThat(nextApplied()).containsExactly(GroupCommit.BATCH_BYTES_MAX - 10, 10);
+        assertThat(nextApplied()).containsExactly(part, part, part, part, 4);
         assertThat(nextApplied()).containsExactly(1);
+        assertThat(nextApplied()).containsExactly(part + 1);
+        assertThat(nextApplied()).containsExactly(2);
         assertThat(nextApplied()).containsExactly(GroupCommit.BATCH_BYTES_MAX + 1);
         assertThat(nextApplied()).containsExactly(2);
     }

@@ -1,7 +1,6 @@
 package dev.mainstay.statemachine;
 
 import dev.mainstay.statemachine.apply.AppliedEntry;
-import dev.mainstay.statemachine.apply.Outcomes;
 import dev.mainstay.statemachine.apply.Preloads;
 import dev.mainstay.statemachine.apply.Transition;
 import dev.mainstay.statemachine.command.CommandResult;
@@ -261,9 +260,7 @@ public final class MvccStore implements Store {
 
     @Override
     public @Nullable Verdict verdict(TxnId id) {
-        try (var rows = bytes.openSnapshot()) {
-            return Outcomes.stored(rows, id, state.metadata().floors().outcome());
-        }
+        return transition.outcomes().findStored(bytes, id, state.metadata().floors().outcome());
     }
 
     @Override

@@ -345,9 +345,9 @@ class MembershipTest {
     }
 
     @Test
-    void theHeir_isWhoHasAppliedMost_andIsChosenBeforeWritersAreHeldBack() throws Exception {
+    void theHeir_isWarmOrElseHasAppliedMost_andIsChosenBeforeWritersAreHeldBack() throws Exception {
         try (var group = LocalGroup.started(root, 3)) {
-            for (int round = 0; round < 2; round++) {
+            for (int round = 0; round < 3; round++) {
                 var leader = group.awaitLeader();
                 var server = Objects.requireNonNull(leader.log().current());
                 var others =
@@ -355,7 +355,8 @@ class MembershipTest {
                                 .map(Member::id)
                                 .filter(id -> !id.equals(leader.id()))
                                 .toList();
-                var fit = others.get(round);
+                var fit = others.get(round % 2);
+                boolean isCold = round == 2;
                 var steps = new ArrayList<String>();
                 var changes =
                         new GroupChanges(
@@ -365,6 +366,7 @@ class MembershipTest {
                                     steps.add("asked");
                                     return new Fitness(false, member.id().equals(fit) ? 2 : 1);
                                 });
+                changes.setWarmingUp(isCold ? Set.of(fit) : Set.of());
 
                 changes.transfer(
                         server,
@@ -375,7 +377,8 @@ class MembershipTest {
                             return () -> steps.add("let go");
                         });
 
-                assertThat(group.awaitLeaderOtherThan(leader).id()).isEqualTo(fit);
+                assertThat(group.awaitLeaderOtherThan(leader).id())
+                        .isEqualTo(isCold ? others.getLast() : fit);
                 assertThat(steps).containsExactly("asked", "asked", "held back", "let go");
             }
         }

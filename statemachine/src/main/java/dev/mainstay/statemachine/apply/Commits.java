@@ -222,7 +222,13 @@ final class Commits {
     }
 
     private static boolean writesTwice(List<Write> writes) {
-        if (writes.size() < 2) {
+        // Sessions send their writes in ascending order.
+        int sorted = 1;
+        while (sorted < writes.size()
+                && writes.get(sorted - 1).key().compareTo(writes.get(sorted).key()) < 0) {
+            sorted++;
+        }
+        if (sorted >= writes.size()) {
             return false;
         }
         var keys = new TreeSet<Key>();

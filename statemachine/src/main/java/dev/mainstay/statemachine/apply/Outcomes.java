@@ -6,53 +6,35 @@ import dev.mainstay.statemachine.command.VerdictCodec;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
 import dev.mainstay.statemachine.mvcc.MetaRows;
+import dev.mainstay.statemachine.mvcc.OutcomeCache;
 import dev.mainstay.statemachine.mvcc.OutcomeRow;
 import dev.mainstay.statemachine.storage.ByteBatch;
 import dev.mainstay.statemachine.storage.ByteReader;
+import dev.mainstay.statemachine.storage.ByteStore;
 import dev.mainstay.statemachine.storage.ColumnFamily;
-import dev.mainstay.statemachine.tuning.Thresholds;
-import java.util.Arrays;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Stores verdicts by transaction id, so that a retried command is applied only once. Apply thread
-/// only.
+/// only, except for [#findStored].
 ///
 /// - Consecutive ids of one entry share a row. Its key is the first id; its value is the entry's
 ///   last revision and the verdicts.
 /// - A row below the outcome floor counts as deleted, whether or not this member has collected it.
 ///   The other rows of node-generated ids never overlap, so an id can only be in the last row that
 ///   starts at or before it.
-/// - A node-generated id whose counter exceeds every stored counter of its incarnation and its slot
-///   cannot be stored.
-/// - The latest verdicts are cached, because a commit that has taken a row early names its
-///   predecessor's id.
+/// - The [OutcomeCache] saves the lookup of a new id, and that of the predecessor which a commit
+///   names after it has taken a row early.
 public final class Outcomes {
 
     private static final long COUNTER_MASK = (1L << TxnId.COUNTER_BITS) - 1;
-    private static final int INCARNATIONS_MAX = 1024;
     private static final long NONE = -1;
 
-    /// Transactions commit in about the order of their ids, but a node often takes an id long
-    /// before the commit. Counters that differ by less than this fall into different slots.
-    private static final int SLOTS = 256;
-
-    private static final int CACHED = Thresholds.of(1_024, 4);
-
-    /// @param revision the last revision of the verdict's entry
-    private record Cached(TxnId id, long revision, byte[] verdict) {}
-
-    /// A conflict names a key, which may be long.
-    private static final int CACHED_BYTES_MAX = 64;
-
     private final ByteReader rows;
-    private final @Nullable Cached[] cached = new Cached[CACHED];
+    private final OutcomeCache cache = new OutcomeCache();
 
     /// The last revision of the entry that is being applied.
     private long freshRevision;
-
-    /// Per incarnation and slot, a counter that no stored one exceeds, or [#NONE].
-    private final TreeMap<Long, long[]> greatest = new TreeMap<>();
 
     /// Verdicts of the entry that is being applied.
     private final TreeMap<TxnId, byte[]> fresh = new TreeMap<>();
@@ -61,9 +43,15 @@ public final class Outcomes {
         this.rows = rows;
     }
 
-    /// Looks up a transaction's verdict in a snapshot. Runs on any thread.
-    public static @Nullable Verdict stored(ByteReader rows, TxnId id, long floor) {
-        var verdict = read(rows, id, floor);
+    /// Like [#find], on any thread, and without the entry that is being applied.
+    public @Nullable Verdict findStored(ByteStore store, TxnId id, long floor) {
+        var verdict = cache.verdict(id.high(), id.low(), floor);
+        if (verdict == null
+                && !(id.isNodeGenerated() && cache.isAbsent(incarnation(id), counter(id), floor))) {
+            try (var snapshot = store.openSnapshot()) {
+                verdict = read(snapshot, id, floor);
+            }
+        }
         return verdict == null ? null : VerdictCodec.decode(verdict);
     }
 
@@ -71,10 +59,7 @@ public final class Outcomes {
     /// forgotten.
     @Nullable Verdict find(TxnId id, long floor) {
         var verdict = fresh.get(id);
-        var known = cached[cacheSlot(id)];
-        if (verdict == null && known != null && known.id.equals(id) && known.revision >= floor) {
-            verdict = known.verdict;
-        }
+        verdict = verdict == null ? cache.verdict(id.high(), id.low(), floor) : verdict;
         if (verdict == null
                 && (!id.isNodeGenerated() || rows.bypassesCaches() || mayBeStored(id, floor))) {
             verdict = read(rows, id, floor);
@@ -84,6 +69,9 @@ public final class Outcomes {
 
     void add(TxnId id, byte[] verdict) {
         fresh.put(id, verdict);
+        if (id.isNodeGenerated()) {
+            cache.raiseBound(incarnation(id), counter(id));
+        }
     }
 
     /// Puts the entry's verdicts into the batch, stamped with `revision`, the entry's last
@@ -109,21 +97,11 @@ public final class Outcomes {
 
     /// Updates the caches after the batch was written.
     void settle() {
-        for (var entry : fresh.entrySet()) {
-            var id = entry.getKey();
-            boolean isCached =
-                    entry.getValue().length <= CACHED_BYTES_MAX && !rows.bypassesCaches();
-            cached[cacheSlot(id)] =
-                    isCached ? new Cached(id, freshRevision, entry.getValue()) : null;
-            var counters = id.isNodeGenerated() ? greatest.get(incarnation(id)) : null;
-            if (counters != null) {
-                counters[slot(id)] = Math.max(counters[slot(id)], counter(id));
-            }
+        if (!rows.bypassesCaches()) {
+            fresh.forEach((id, verdict) -> cache.put(id.high(), id.low(), freshRevision, verdict));
         }
         fresh.clear();
-        while (greatest.size() > INCARNATIONS_MAX) {
-            greatest.pollFirstEntry();
-        }
+        cache.trim();
     }
 
     /// Drops the entry's verdicts, because the batch was not written.
@@ -132,16 +110,14 @@ public final class Outcomes {
     }
 
     private boolean mayBeStored(TxnId id, long floor) {
-        var counters = greatest.get(incarnation(id));
-        if (counters == null) {
+        if (!cache.hasBounds(incarnation(id))) {
             var last = lastRow(rows, new TxnId(0, id.low() | COUNTER_MASK), floor);
-            counters = new long[SLOTS];
-            Arrays.fill(
-                    counters,
+            cache.setBounds(
+                    incarnation(id),
+                    floor,
                     last == null ? NONE : (last.first & COUNTER_MASK) + last.row.count() - 1);
-            greatest.put(incarnation(id), counters);
         }
-        return counter(id) <= counters[slot(id)];
+        return !cache.isAbsent(incarnation(id), counter(id), floor);
     }
 
     private static byte @Nullable [] read(ByteReader rows, TxnId id, long floor) {
@@ -186,14 +162,6 @@ public final class Outcomes {
 
     private static long counter(TxnId id) {
         return id.low() & COUNTER_MASK;
-    }
-
-    private static int cacheSlot(TxnId id) {
-        return Math.floorMod(id.low(), CACHED);
-    }
-
-    private static int slot(TxnId id) {
-        return (int) (counter(id) % SLOTS);
     }
 
     /// Returns the key of the row that begins with `id`.

@@ -227,6 +227,10 @@ public final class Transition {
         staged.forgetOld(outcomeFloor, batch);
     }
 
+    public Outcomes outcomes() {
+        return outcomes;
+    }
+
     /// Returns the number of keys cached by [RecentChanges].
     public int recentKeys() {
         return recent.size();

@@ -1,12 +1,14 @@
 package dev.mainstay.statemachine.mvcc;
 
 import dev.mainstay.statemachine.mvcc.StateMetadata.Cursors;
+import dev.mainstay.statemachine.storage.AscendingLookup;
 import dev.mainstay.statemachine.storage.ByteBatch;
 import dev.mainstay.statemachine.storage.ByteCursor;
 import dev.mainstay.statemachine.storage.ByteReader;
 import dev.mainstay.statemachine.storage.ColumnFamily;
 import dev.mainstay.statemachine.storage.ReadPlan;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /// Deletes the data below the floors in bounded steps: first superseded versions, which it finds by
@@ -168,19 +170,23 @@ public final class Garbage {
     /// Deletes old outcomes, and returns the revision before which none is left. The next step
     /// starts there, because scanning over the tombstones would get slower each time.
     private long collectOutcomes(ByteBatch batch) {
+        long rest = metadata.floors().outcome();
+        var firstIds = new ArrayList<byte[]>();
         try (var ages = ages(rows)) {
             while (ages.next()) {
-                if (isFull(batch)) {
-                    return MetaRows.revisionOfOutcomeAge(ages.key());
+                if (isFull(batch) || batch.count() + firstIds.size() >= deletionsMax) {
+                    rest = MetaRows.revisionOfOutcomeAge(ages.key());
+                    break;
                 }
                 var ids = new ByteSource(ages.value());
                 while (ids.remaining() > 0) {
-                    forget(ids.raw(16), batch);
+                    firstIds.add(ids.raw(16));
                 }
                 batch.delete(ColumnFamily.OUTCOME_AGE, ages.key());
             }
-            return metadata.floors().outcome();
         }
+        forget(firstIds, batch);
+        return rest;
     }
 
     /// Returns the plan of a step. Its only reads by key are of outcomes, whose ids may be random.
@@ -201,11 +207,27 @@ public final class Garbage {
         return outcomes;
     }
 
-    private void forget(byte[] firstId, ByteBatch batch) {
-        var row = rows.get(ColumnFamily.OUTCOME, firstId);
-        if (row != null && OutcomeRow.decode(row).isGarbage(metadata.floors().outcome())) {
-            batch.delete(ColumnFamily.OUTCOME, firstId);
+    /// The rows of a node's ids are neighbours, so a cursor reads them.
+    private void forget(List<byte[]> firstIds, ByteBatch batch) {
+        firstIds.sort(Arrays::compareUnsigned);
+        try (var lookup =
+                new AscendingLookup(this::outcomesNear, id -> rows.get(ColumnFamily.OUTCOME, id))
+                        .withCursorFirst()) {
+            for (var id : firstIds) {
+                boolean isOfNode = BigEndian.int64(id, 0) == 0 && !rows.bypassesCaches();
+                var row = isOfNode ? lookup.get(id) : rows.get(ColumnFamily.OUTCOME, id);
+                if (row != null && OutcomeRow.decode(row).isGarbage(metadata.floors().outcome())) {
+                    batch.delete(ColumnFamily.OUTCOME, id);
+                }
+            }
         }
+    }
+
+    /// The cursor ends within 65,536 ids, and so does not reach the tombstones of another node.
+    private ByteCursor outcomesNear(byte[] id) {
+        var end = Arrays.copyOf(id, id.length + 1);
+        Arrays.fill(end, id.length - 2, id.length, (byte) 0xFF);
+        return rows.scan(ColumnFamily.OUTCOME, id, end, false);
     }
 
     private ByteCursor ages(ByteReader stored) {

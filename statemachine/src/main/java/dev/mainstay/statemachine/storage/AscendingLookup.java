@@ -38,6 +38,12 @@ public final class AscendingLookup implements AutoCloseable {
         this.pointRead = pointRead;
     }
 
+    /// Opens a cursor for the very first key, where the keys are expected to be neighbours.
+    public AscendingLookup withCursorFirst() {
+        pause = 0;
+        return this;
+    }
+
     /// Returns the value of a key, or null. The caller must not change the key afterwards.
     public byte @Nullable [] get(byte[] key) {
         if (pause > 0) {

@@ -79,7 +79,7 @@ final class RocksOptions implements AutoCloseable {
                     own(
                             family == ColumnFamily.CURRENT
                                     ? optionsOfCurrent(settings)
-                                    : optionsOf(family));
+                                    : new ColumnFamilyOptions());
             setFamily(options, settings, tables);
             if (family != ColumnFamily.ENDED && family != ColumnFamily.STAGE) {
                 options.setBottommostCompressionOptions(
@@ -113,19 +113,6 @@ final class RocksOptions implements AutoCloseable {
             }
             families.add(new ColumnFamilyDescriptor(nameOf(family), options));
         }
-    }
-
-    /// Where new keys lie near the last one, a memtable begins its search at that key. By default
-    /// it does so only for the very next key. The Java API has no setter for this.
-    private static ColumnFamilyOptions optionsOf(ColumnFamily family) {
-        if (family != ColumnFamily.ENDED
-                && family != ColumnFamily.OUTCOME
-                && family != ColumnFamily.META) {
-            return new ColumnFamilyOptions();
-        }
-        var hint = new Properties();
-        hint.setProperty("memtable_insert_with_hint_prefix_extractor", "capped:1");
-        return ColumnFamilyOptions.getColumnFamilyOptionsFromProps(hint);
     }
 
     /// Returns the options that only [ColumnFamily#CURRENT] has.

@@ -33,7 +33,8 @@ public final class RowCache {
     /// A page's bounds, its objects and its entry in the map.
     private static final int PAGE_OVERHEAD = 400;
 
-    private static final int HINT_BITS = Thresholds.of(9, 2);
+    private static final int HINT_BITS = Thresholds.of(10, 2);
+    private static final int HINTED_KEY_BYTES_MAX = 128;
 
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(20);
     private static final Duration SWEEP = Duration.ofSeconds(1);
@@ -54,10 +55,16 @@ public final class RowCache {
     private final ConcurrentSkipListMap<byte[], Page> pages =
             new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
 
-    /// The pages of keys that were read lately, by the keys' hashes. A search of [#pages] waits for
-    /// memory at each step, and the writer would make two for each row.
-    private final AtomicReferenceArray<@Nullable Page> hints =
+    /// The page of a key, or null if it had none, after so many [#additions].
+    private record Hint(byte[] key, @Nullable Page page, long additions) {}
+
+    /// For keys that were read lately, by their hashes. A search of [#pages] waits for memory at
+    /// each step, and the writer would make two for each row.
+    private final AtomicReferenceArray<@Nullable Hint> hints =
             new AtomicReferenceArray<>(1 << HINT_BITS);
+
+    /// Counts the pages that were added. It rises under the writer's lock, after each addition.
+    private final AtomicLong additions = new AtomicLong();
 
     private final RecentWrites recent = new RecentWrites();
     private final Lock writeLock;
@@ -154,23 +161,26 @@ public final class RowCache {
 
     /// Like [#pageOf], and leaves a hint, because the reader may go on to change the row.
     @Nullable Page pageOfAndHint(byte[] key) {
-        var page = pageOf(key);
-        int slot = PointCache.hash(key, HINT_BITS);
-        if (page != null && !page.equals(hints.get(slot))) {
-            hints.setRelease(slot, page);
+        if (key.length > HINTED_KEY_BYTES_MAX || pages.isEmpty()) {
+            return pageOf(key);
         }
+        long before = additions.get();
+        var page = pageOf(key);
+        hints.setRelease(PointCache.hash(key, HINT_BITS), new Hint(key.clone(), page, before));
         return page;
     }
 
     /// Like [#pageOf], and faster if the key was read lately.
     @Nullable Page hintedPageOf(byte[] key) {
-        var page = hints.get(PointCache.hash(key, HINT_BITS));
-        boolean fits =
-                page != null
-                        && page.rows != null
-                        && !isBefore(key, page.from)
-                        && isBefore(key, page.to);
-        return fits ? page : pageOfAndHint(key);
+        var hint = pages.isEmpty() ? null : hints.get(PointCache.hash(key, HINT_BITS));
+        if (hint != null
+                && Arrays.equals(hint.key, key)
+                && (hint.page == null
+                        ? hint.additions == additions.get()
+                        : hint.page.rows != null)) {
+            return hint.page;
+        }
+        return pageOfAndHint(key);
     }
 
     /// Returns where the last page before `key` ends, or `limit` if that is nearer.
@@ -242,6 +252,7 @@ public final class RowCache {
             IN_USE.add(this);
             BYTES.addAndGet(page.weight);
             pages.put(page.from, page);
+            additions.incrementAndGet();
         }
     }
 

@@ -74,4 +74,26 @@ class OutcomesTest implements ByteReader {
                     .isEqualTo(new Verdict.Committed(counter, true));
         }
     }
+
+    @Test
+    void aCachedVerdict_isForgottenBelowTheFloor_andAnUnwrittenOneIsNeverFound() {
+        decide(5);
+        assertThat(outcomes.findStored(store, id(5), 5)).isEqualTo(new Verdict.Committed(5, true));
+        assertThat(outcomes.findStored(store, id(5), 6)).isNull();
+        assertThat(outcomes.find(id(5), 6)).isNull();
+
+        outcomes.add(id(6), VerdictCodec.encode(new Verdict.Committed(6, true)));
+        assertThat(outcomes.findStored(store, id(6), 0)).isNull();
+        outcomes.discard();
+        assertThat(outcomes.find(id(6), 0)).isNull();
+    }
+
+    @Test
+    void aFloorThatOnlyApplyKnows_hidesNoVerdictFromOtherThreads() {
+        decide(5);
+        outcomes = new Outcomes(this);
+        assertThat(outcomes.find(id(6), 6)).isNull();
+
+        assertThat(outcomes.findStored(store, id(5), 0)).isEqualTo(new Verdict.Committed(5, true));
+    }
 }

@@ -36,6 +36,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -345,5 +346,27 @@ class CommandCodecTest {
                 "0111" + NODE + "02" + "03010403" + "000000" + "ac02");
         golden.put(new FoldIntents(BY_NODE, 2, 300, 5), "0112" + NODE + "02ac0205");
         golden.put(new DiscardIntents(BY_NODE, 2, 300), "0113" + NODE + "02ac02");
+    }
+
+    @Test
+    void onlySmallCommitsWithLocks_andKvTransactions_areShortTransactions() {
+        var id = new TxnId(0, -1);
+        IntFunction<List<Write>> writes =
+                size -> List.of(new Write.Put(Key.copyOf((byte) 't'), new byte[size]));
+        var commands =
+                Stream.<Command>of(
+                        new Command.Commit(
+                                id, 1L << 40, 1, 7, 0, writes.apply(10), List.of(), List.of()),
+                        new Command.KvTxn(id, 1, List.of(), List.of(), List.of()),
+                        new Command.Commit(
+                                id, 1, 1, 7, 0, writes.apply(20_000), List.of(), List.of()),
+                        new Command.Commit(id, 2, 2, writes.apply(10), List.of(), List.of()),
+                        new Command.FoldIntents(id, 1, 2, 2));
+
+        assertThat(
+                        commands.map(CommandCodec::encode)
+                                .map(ByteBuffer::wrap)
+                                .map(CommandCodec::isShortTransaction))
+                .containsExactly(true, true, false, false, false);
     }
 }

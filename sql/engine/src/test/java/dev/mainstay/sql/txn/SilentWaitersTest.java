@@ -36,6 +36,8 @@ class SilentWaitersTest {
         table.release(holder);
 
         assertThat(table.blockers(2)).containsExactly(3);
+        assertThat(table.isBlocking(3)).isTrue();
+        assertThat(table.isBlocking(2)).isFalse();
         table.release(later);
         assertThat(table.awaited(silent)).isNull();
     }
