@@ -84,9 +84,11 @@ public final class CompareSteady {
             var _ = TPC_B.run(system.loads(), system.isJava() ? options.number("warmup") : 1);
         }
         measureApply(systems);
-        for (var system : systems) {
-            measureWaits(system);
-            system.awaitIdle(Duration.ofMinutes(1));
+        if (options.number("seconds") > 0) {
+            for (var system : systems) {
+                measureWaits(system);
+                system.awaitIdle(Duration.ofMinutes(1));
+            }
         }
         System.out.println();
         table.forEach(

@@ -23,6 +23,8 @@ public final class BackgroundBudget {
     /// Fewer short requests in a period, such as those of a monitor, cause no limit.
     private static final int REQUESTS_MIN = 5;
 
+    private static final long LAST_REQUEST_STEP_NANOS = 1_000_000;
+
     private static final double SHARE_MIN = 0.25;
     private static final double SHARE_MAX = 0.75;
     private static final double SHARE_STEP = 0.025;
@@ -48,6 +50,9 @@ public final class BackgroundBudget {
     private final LongSupplier clock;
     private final LongAdder requests = new LongAdder();
 
+    /// Volatile: written by the threads that count requests.
+    private volatile long lastRequestAt;
+
     // All other fields are guarded by this object. These describe the current period.
     private long periodBegan;
     private int commits;
@@ -69,11 +74,22 @@ public final class BackgroundBudget {
         this.clock = clock;
         periodBegan = clock.getAsLong();
         spentUntil = periodBegan;
+        lastRequestAt = periodBegan;
     }
 
     /// Counts a short statement of this node, or an entry with a short commit of any node.
     public void noteShortRequest() {
         requests.increment();
+        long now = clock.getAsLong();
+        // Most requests only read the field, so that the processors can share its cache line.
+        if (now - lastRequestAt > LAST_REQUEST_STEP_NANOS) {
+            lastRequestAt = now;
+        }
+    }
+
+    /// Returns whether a short request has ended after this time.
+    boolean hasRequestAfter(long nanoTime) {
+        return lastRequestAt - nanoTime > 0;
     }
 
     /// Notes how long a command of this node has waited for its verdict.
@@ -128,7 +144,9 @@ public final class BackgroundBudget {
         if (length < PERIOD_NANOS) {
             return;
         }
-        isLimited = requests.sumThenReset() >= REQUESTS_MIN * (length / PERIOD_NANOS);
+        isLimited =
+                requests.sumThenReset() >= REQUESTS_MIN * (length / PERIOD_NANOS)
+                        && hasRequestAfter(now - PERIOD_NANOS);
         if (lateCommits * COMMITS_PER_LATE > commits) {
             share = Math.max(SHARE_MIN, share * SHARE_CUT);
         } else if (hasPaused) {

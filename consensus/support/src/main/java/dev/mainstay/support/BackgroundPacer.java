@@ -22,6 +22,9 @@ public final class BackgroundPacer {
     private long readAt = System.nanoTime() - STALE_NANOS;
     private long threadNanos;
 
+    /// See [#beginWork].
+    private long beganAt = readAt;
+
     private BackgroundPacer() {}
 
     /// Exempts this thread while other sessions wait for its locks, since a pause would only
@@ -33,9 +36,21 @@ public final class BackgroundPacer {
         return before;
     }
 
+    /// Notes that this thread turns to new work, which gives way only once a later short request
+    /// has ended. So a lone session does not give way to its own earlier statements.
+    public static void beginWork() {
+        var pacer = OF_THREAD.get();
+        pacer.beganAt = System.nanoTime();
+        pacer.readAt = pacer.beganAt - STALE_NANOS;
+    }
+
     /// Returns whether this thread must give way to short transactions.
     public static boolean isYielding() {
-        return BackgroundBudget.OF_PROCESS.isLimited() && !OF_THREAD.get().isAwaited.getAsBoolean();
+        var pacer = OF_THREAD.get();
+        var budget = BackgroundBudget.OF_PROCESS;
+        return budget.hasRequestAfter(pacer.beganAt)
+                && budget.isLimited()
+                && !pacer.isAwaited.getAsBoolean();
     }
 
     /// Returns how many rows the next command of bulk work may change.
@@ -55,11 +70,6 @@ public final class BackgroundPacer {
             }
             pacer.readAt = System.nanoTime();
         }
-    }
-
-    /// Lets the next [#pace] charge nothing, because the work so far was that of short statements.
-    public static void reset() {
-        OF_THREAD.get().readAt = System.nanoTime() - STALE_NANOS;
     }
 
     /// Like [#pace], and also pays for a command that has waited so long for its verdict.

@@ -130,10 +130,11 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
                         entry.commands(),
                         awaited::isAwaited);
         applyTimes.add(System.nanoTime() - begin);
-        awaited.applied(at, results, applied.advance(index));
+
         if (!results.isEmpty() && CommandCodec.isShortTransaction(entry.commands().getLast())) {
             BackgroundBudget.OF_PROCESS.noteShortRequest();
         }
+        awaited.applied(at, results, applied.advance(index));
         collectGarbage(
                 results.size() == 1
                         && !(results.getFirst().verdict() instanceof Verdict.Committed));

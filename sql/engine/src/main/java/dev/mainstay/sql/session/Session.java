@@ -325,7 +325,7 @@ public final class Session implements AutoCloseable {
     /// Marks the session as waiting for its client.
     public void idle() {
         context.cancellation.endWork(true);
-        context.admission.leave();
+        context.admission.endRequest();
         context.isInImplicitBlock = false;
         context.isInMultiStatementQuery = false;
         activity.idle(context.replication == null && context.login.address() != null);

@@ -2,6 +2,7 @@ package dev.mainstay.sql.memory;
 
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.support.BackgroundPacer;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -32,6 +33,7 @@ public final class ParallelWorkers {
                     "sql-worker",
                     () -> {
                         try {
+                            BackgroundPacer.beginWork();
                             work.run();
                         } finally {
                             NodeHeap.OF_PROCESS.done();

@@ -88,10 +88,18 @@ public final class Admission {
         }
     }
 
-    public void leave() {
-        if (ticket != null && slices == 0) {
-            BackgroundBudget.OF_PROCESS.noteShortRequest();
+    /// Like [#leave], when the client gets ReadyForQuery.
+    public void endRequest() {
+        if (ticket != null) {
+            if (slices == 0) {
+                BackgroundBudget.OF_PROCESS.noteShortRequest();
+            }
+            BackgroundPacer.beginWork();
         }
+        leave();
+    }
+
+    public void leave() {
         release();
         ticket = null;
     }
@@ -120,9 +128,7 @@ public final class Admission {
         sliceBegan = sliceBegan == UNKNOWN ? total : sliceBegan;
         long used = total - sliceBegan;
         if (used >= SLICE_NANOS) {
-            if (slices < UNPACED_SLICES) {
-                BackgroundPacer.reset();
-            } else {
+            if (slices >= UNPACED_SLICES) {
                 release();
                 BackgroundPacer.pace();
             }
