@@ -19,7 +19,9 @@ public enum Feature {
     /// A stored call of a function that release 0.4 lists, but cannot run.
     NEW_FUNCTIONS(5, "a definition that calls pg_column_size or a cipher of pgcrypto"),
 
-    NEW_EXTENSIONS(5, "the extensions cube, earthdistance and tablefunc");
+    NEW_EXTENSIONS(5, "the extensions cube, earthdistance and tablefunc"),
+    /// Two requests of the lock stream. Without them, a follower's commit keeps its rows.
+    ROUTED_EARLY_RELEASE(5, "early lock release on a follower");
 
     /// The newest format that this build reads. A new feature takes this number until a build with
     /// it is released; the first feature after a release raises it.

@@ -16,6 +16,8 @@ import java.util.List;
 ///
 /// When the leader is cut off, all writers must wait there for their commits. A writer that went to
 /// the new leader would take the row, and the others would then fail for their lost locks alone.
+///
+/// The writers of `sql-hot-row-routed` stay on two nodes instead, whichever node leads.
 final class SqlHotRowWorkload implements Workload {
 
     private static final int WRITERS = 3;
@@ -28,34 +30,50 @@ final class SqlHotRowWorkload implements Workload {
     /// Longer than a commit waits for a majority.
     private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(10);
 
+    private final boolean isRouted;
     private final boolean isTidy;
 
     SqlHotRowWorkload() {
-        this(false);
+        this(false, false);
+    }
+
+    static Workload routed() {
+        return new SqlHotRowWorkload(true, false);
     }
 
     /// @param isTidy true to drop the table at the end
-    private SqlHotRowWorkload(boolean isTidy) {
+    private SqlHotRowWorkload(boolean isRouted, boolean isTidy) {
+        this.isRouted = isRouted;
         this.isTidy = isTidy;
     }
 
     @Override
     public String name() {
-        return "sql-hot-row";
+        return isRouted ? "sql-hot-row-routed" : "sql-hot-row";
     }
 
     @Override
     public String about() {
-        return "updates of one row on the leader: none commits without its predecessor";
+        return "updates of one row on %s: none commits without its predecessor"
+                .formatted(isRouted ? "two nodes" : "the leader");
+    }
+
+    @Override
+    public boolean runsByDefault() {
+        return !isRouted;
+    }
+
+    private int writers() {
+        return isRouted ? 2 * WRITERS : WRITERS;
     }
 
     @Override
     public Workload harmless() {
-        return new SqlHotRowWorkload(true);
+        return new SqlHotRowWorkload(isRouted, true);
     }
 
-    private static String table(WorkloadTarget site) {
-        return SqlText.name(site, "hot");
+    private String table(WorkloadTarget site) {
+        return SqlText.name(site, isRouted ? "hot_routed" : "hot");
     }
 
     @Override
@@ -66,14 +84,14 @@ final class SqlHotRowWorkload implements Workload {
                 table,
                 "drop table if exists " + table,
                 "create table %s (id int primary key, n bigint not null)".formatted(table),
-                "insert into %s select generate_series(0, %d), 0".formatted(table, WRITERS));
+                "insert into %s select generate_series(0, %d), 0".formatted(table, writers()));
     }
 
     @Override
     public List<Worker> workers(WorkloadTarget site) {
         var scope = new WorkloadScope(site, name());
         List<Worker> workers = new ArrayList<>();
-        for (var row = 1; row <= WRITERS; row++) {
+        for (var row = 1; row <= writers(); row++) {
             workers.add(writer(scope, row));
         }
         workers.add(reader(scope));
@@ -84,9 +102,14 @@ final class SqlHotRowWorkload implements Workload {
         return SqlLink.toLeader(scope.site(), Connection.TRANSACTION_READ_COMMITTED);
     }
 
-    private static Worker writer(WorkloadScope scope, long row) {
+    private static SqlLink routedLink(WorkloadTarget site, long row) {
+        int node = row <= WRITERS ? site.nodes() / 2 : site.nodes() - 1;
+        return SqlLink.routed(site, node, Connection.TRANSACTION_READ_COMMITTED);
+    }
+
+    private Worker writer(WorkloadScope scope, long row) {
         var client = scope.client();
-        var link = link(scope).waiting(WRITE_TIMEOUT);
+        var link = (isRouted ? routedLink(scope.site(), row) : link(scope)).waiting(WRITE_TIMEOUT);
         var update = "update %s set n = n + 1 where id = ?".formatted(table(scope.site()));
         var value = ReplyEvents.tree(row);
         SqlLink.Work<Integer> add =
@@ -102,7 +125,7 @@ final class SqlHotRowWorkload implements Workload {
         return new SteppingWorker(WRITES_PER_SECOND, write, link::close);
     }
 
-    private static Worker reader(WorkloadScope scope) {
+    private Worker reader(WorkloadScope scope) {
         var client = scope.client();
         var link = link(scope);
         SteppingWorker.Step read =

@@ -38,6 +38,7 @@ public final class Workloads {
                         SqlReadsWorkload::new,
                         SqlFreshWorkload::new,
                         SqlHotRowWorkload::new,
+                        SqlHotRowWorkload::routed,
                         AdvisoryLockWorkload::new,
                         () -> ListRewriteWorkload.throughDriver(MainstayDriver::new),
                         () -> new DriverSessionWorkload(MainstayDriver::new),

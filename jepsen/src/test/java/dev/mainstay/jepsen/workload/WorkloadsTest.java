@@ -53,6 +53,7 @@ class WorkloadsTest {
                         "sql-reads",
                         "sql-fresh",
                         "sql-hot-row",
+                        "sql-hot-row-routed",
                         "sql-advisory",
                         "sql-driver",
                         "sql-driver-session",

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -49,7 +50,10 @@ class EarlyLockReleaseTest {
     private static final String LOST =
             "! 40001 could not serialize access because a concurrent update was not committed\n";
 
-    private final MemoryReplica replica = new MemoryReplica();
+    private final MemoryReplica leading = new MemoryReplica();
+    private final MemoryReplica replica =
+            isRouted() ? new MemoryReplica(leading).standby() : leading;
+    private final @Nullable MemoryServer remoteLeader = isRouted() ? startLeader() : null;
     private final TransactionManager transactions = replica.newTransactionManager();
     private final MemoryServer server = new MemoryServer(transactions);
     private final List<Client> clients = new ArrayList<>();
@@ -66,6 +70,9 @@ class EarlyLockReleaseTest {
 
         Client() {
             clients.add(this);
+            if (isRouted()) {
+                session.settings().setDefault("ha.route", "leader");
+            }
         }
 
         String ask(String sql) {
@@ -101,6 +108,17 @@ class EarlyLockReleaseTest {
         }
     }
 
+    /// Whether the clients' node is a follower.
+    boolean isRouted() {
+        return false;
+    }
+
+    private MemoryServer startLeader() {
+        var node = new MemoryServer(leading.newTransactionManager());
+        leading.setCounting(node.engine()::serveSequenceRequest);
+        return node;
+    }
+
     @BeforeEach
     void createTables() {
         replica.setRowBytesMax(8 << 10);
@@ -112,6 +130,9 @@ class EarlyLockReleaseTest {
         fate.complete(() -> {});
         clients.forEach(client -> client.session.close());
         server.close();
+        if (remoteLeader != null) {
+            remoteLeader.close();
+        }
     }
 
     private static CompletableFuture<String> waiting(Supplier<String> work) {
@@ -240,7 +261,7 @@ class EarlyLockReleaseTest {
     private MemoryServer changeLeader() {
         var successor = new MemoryReplica(replica).standby();
         var node = new MemoryServer(successor.newTransactionManager());
-        replica.setStandby(true);
+        leading.setStandby(true);
         successor.setStandby(false);
         return node;
     }

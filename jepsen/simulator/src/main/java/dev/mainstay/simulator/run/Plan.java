@@ -105,6 +105,9 @@ record Plan(
                             "sql-hot-row",
                             "logical"));
         }
+        if (chosen.contains("sql-hot-row")) {
+            chosen.add("sql-hot-row-routed");
+        }
         if (hasOwnClients) {
             chosen.addAll(OWN_CLIENTS);
         }

@@ -7,11 +7,14 @@ import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.tuning.Thresholds;
+import io.grpc.Drainable;
+import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.Marshaller;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -93,7 +96,14 @@ final class LinkProtocol {
         READ_INDEX('I'),
 
         /// See [Reconnect]. Only a leader that has sent a [LeaseRenewal.Reply] knows it.
-        RECONNECT('A');
+        RECONNECT('A'),
+        /// Offers the rows of an owner's queued commit; see [RowOffers]. Needs format 5.
+        OFFER('O'),
+        /// Like TAKE with a wait, and accepts an offer. The response then ends with the id of the
+        /// offering commit. Needs format 5.
+        TAKE_EARLY('E');
+
+        private static final Op[] ALL = values();
 
         final char letter;
 
@@ -102,7 +112,7 @@ final class LinkProtocol {
         }
 
         static Op of(int letter) {
-            for (var op : values()) {
+            for (var op : ALL) {
                 if (op.letter == letter) {
                     return op;
                 }
@@ -189,17 +199,32 @@ final class LinkProtocol {
         return locks;
     }
 
+    private static final class DrainableBytes extends ByteArrayInputStream implements Drainable {
+        DrainableBytes(byte[] message) {
+            super(message);
+        }
+
+        @Override
+        public int drainTo(OutputStream target) throws IOException {
+            return (int) transferTo(target);
+        }
+    }
+
+    /// With plain streams, each message would allocate buffers of 8 KB to be sent and of 16 KB to
+    /// be read.
     private static final class Bytes implements Marshaller<byte[]> {
 
         @Override
         public InputStream stream(byte[] value) {
-            return new ByteArrayInputStream(value);
+            return new DrainableBytes(value);
         }
 
         @Override
         public byte[] parse(InputStream stream) {
             try (stream) {
-                return stream.readAllBytes();
+                return stream instanceof KnownLength
+                        ? stream.readNBytes(stream.available())
+                        : stream.readAllBytes();
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

@@ -46,6 +46,7 @@ final class LinkStream {
     private static final long LIVELY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     final LockCache cache = new LockCache(this);
+    final RowOffers offers = new RowOffers(this);
 
     private final long term;
     private final Member leader;

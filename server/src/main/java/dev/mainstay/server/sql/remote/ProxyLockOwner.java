@@ -4,6 +4,7 @@ import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.sql.txn.lock.LockOwner.LostException;
 import dev.mainstay.sql.txn.lock.LockOwner.Tenure;
 import dev.mainstay.sql.txn.lock.LockRequest;
+import dev.mainstay.sql.txn.lock.QueuedCommit;
 import dev.mainstay.sql.txn.owner.LeaderLocks;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.Key;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class ProxyLockOwner {
 
     private final LeaderLocks locks;
+    private final Object stream;
 
     /// Held during a request, so that [#end] can wait until none is running.
     private final ReentrantLock use = new ReentrantLock();
@@ -50,7 +52,9 @@ final class ProxyLockOwner {
     /// Ends the wait for the owner's commit. Volatile: the release may come from another thread.
     private volatile Runnable stopWatching = () -> {};
 
-    ProxyLockOwner(LeaderLocks locks) {
+    /// @param stream see [LeaderLocks.Owner#setStream]
+    ProxyLockOwner(LeaderLocks locks, Object stream) {
+        this.stream = stream;
         this.locks = locks;
     }
 
@@ -98,6 +102,7 @@ final class ProxyLockOwner {
         var current = owner;
         if (current == null) {
             current = creation.get();
+            current.setStream(stream);
             owner = current;
             if (isCancelled) {
                 current.cancel();
@@ -176,6 +181,13 @@ final class ProxyLockOwner {
         var current = owner;
         if (current != null) {
             current.reduce(kept);
+        }
+    }
+
+    void releaseEarly(QueuedCommit commit) {
+        var current = owner;
+        if (current != null) {
+            current.releaseEarly(commit);
         }
     }
 

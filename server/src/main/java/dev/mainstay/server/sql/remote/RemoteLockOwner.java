@@ -11,7 +11,9 @@ import dev.mainstay.sql.txn.lock.LockLease;
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.LockStatus;
+import dev.mainstay.sql.txn.lock.QueuedCommit;
 import dev.mainstay.sql.txn.lock.RowPosition;
+import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
@@ -205,6 +207,30 @@ final class RemoteLockOwner implements LockOwner {
     }
 
     @Override
+    public @Nullable QueuedCommit takeEarly(LockRequest request, long timeoutNanos) {
+        return store.allows(Feature.ROUTED_EARLY_RELEASE)
+                ? stream.offers.take(number, request.key(), () -> askEarly(request, timeoutNanos))
+                : LockOwner.super.takeEarly(request, timeoutNanos);
+    }
+
+    private @Nullable TxnId askEarly(LockRequest request, long timeoutNanos) {
+        var answer = answer(begin(Op.TAKE_EARLY, request, true, timeoutNanos));
+        var _ = answer.flag();
+        long revision = answer.int64();
+        if (answer.remaining() > 0) {
+            // The first writer of the chain has waited on this node for the earlier holders.
+            return new TxnId(answer.int64(), answer.int64());
+        }
+        store.awaitRevision(revision);
+        return null;
+    }
+
+    @Override
+    public void releaseEarly(QueuedCommit commit) {
+        stream.offers.add(number, commit);
+    }
+
+    @Override
     public @Nullable RowPosition takeFollowing(
             RowPosition row, int mode, boolean isWaiting, long timeoutNanos) {
         Consumer<ByteSink> fields =
@@ -247,9 +273,13 @@ final class RemoteLockOwner implements LockOwner {
     }
 
     private Sent begin(LockRequest request, boolean isWaiting, long timeoutNanos) {
+        return begin(Op.TAKE, request, isWaiting, timeoutNanos);
+    }
+
+    private Sent begin(Op op, LockRequest request, boolean isWaiting, long timeoutNanos) {
         return send(
                 request,
-                Op.TAKE,
+                op,
                 out ->
                         out.int8(request.mode())
                                 .int8(request.isTable() ? 1 : 0)
@@ -428,6 +458,11 @@ final class RemoteLockOwner implements LockOwner {
 
     @Override
     public void release() {
+        releaseAtLeader();
+        stream.offers.remove(number);
+    }
+
+    private void releaseAtLeader() {
         boolean isAwaited = !isLost;
         isLost = true;
         synchronized (stream.cache) {

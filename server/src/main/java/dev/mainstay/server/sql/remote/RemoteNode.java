@@ -46,6 +46,8 @@ final class RemoteNode {
                     Op.OPEN,
                     Op.OPEN_WRITER,
                     Op.TAKE,
+                    Op.TAKE_EARLY,
+                    Op.OFFER,
                     Op.TAKE_BATCH,
                     Op.RELEASE_COMMITTED);
 
@@ -279,6 +281,8 @@ final class RemoteNode {
                     OPEN_WRITER,
                     RELEASE_COMMITTED,
                     TAKE,
+                    TAKE_EARLY,
+                    OFFER,
                     TAKE_FOLLOWING,
                     GUARD,
                     COMMIT_UNDER,

@@ -118,6 +118,14 @@ final class RemoteNodeLocks {
         if (cache != null && AFTER_COMMIT.contains(op) && !proxies.containsKey(name)) {
             return DONE;
         }
+        if (op == Op.OFFER) {
+            // The commit travels on another stream, and may have released its owner already.
+            var owner = proxies.get(name);
+            if (owner != null) {
+                owner.releaseEarly(RowOffers.read(in));
+            }
+            return DONE;
+        }
         if (op == Op.RELEASE_COMMITTED) {
             // The apply thread releases the locks itself if it can, because the next writer waits.
             return releaseWhenCommitted(
@@ -138,8 +146,8 @@ final class RemoteNodeLocks {
                     owner.expectCommit(new TxnId(in.int64(), in.int64()));
                 }
             }
-            case TAKE -> {
-                return take(owner, in, later);
+            case TAKE, TAKE_EARLY -> {
+                return take(op, owner, in, later);
             }
             case TAKE_FOLLOWING -> {
                 later.accept(takeFollowing(owner, in));
@@ -164,6 +172,7 @@ final class RemoteNodeLocks {
             case RELEASE -> release(name, owner, false);
             case HELLO,
                     RECONNECT,
+                    OFFER,
                     RELEASE_COMMITTED,
                     LEASE,
                     CACHE,
@@ -197,10 +206,11 @@ final class RemoteNodeLocks {
     }
 
     private ProxyLockOwner proxy(long name) {
-        return proxies.computeIfAbsent(name, _ -> new ProxyLockOwner(service.locks()));
+        return proxies.computeIfAbsent(name, _ -> new ProxyLockOwner(service.locks(), this));
     }
 
-    private byte[] take(ProxyLockOwner owner, ByteSource in, Consumer<Supplier<byte[]>> later) {
+    private byte[] take(
+            Op op, ProxyLockOwner owner, ByteSource in, Consumer<Supplier<byte[]>> later) {
         service.commitAwaited().run();
         int mode = in.int8();
         // The flag for a table repeats what the key says.
@@ -211,9 +221,22 @@ final class RemoteNodeLocks {
         if (owner.takeNow(request)) {
             return taken(true);
         }
-        later.accept(
-                () -> taken(await(owner, real -> real.take(request, isWaiting, timeoutNanos))));
+        if (op == Op.TAKE_EARLY) {
+            later.accept(() -> takeEarly(owner, request, timeoutNanos));
+        } else {
+            later.accept(
+                    () -> taken(await(owner, real -> real.take(request, isWaiting, timeoutNanos))));
+        }
         return RemoteNode.DEFERRED;
+    }
+
+    private byte[] takeEarly(ProxyLockOwner owner, LockRequest request, long timeoutNanos) {
+        var predecessor = await(owner, real -> real.takeEarly(request, timeoutNanos));
+        var out = new ByteSink(32).raw(taken(true));
+        if (predecessor != null) {
+            out.int64(predecessor.id().high()).int64(predecessor.id().low());
+        }
+        return out.toByteArray();
     }
 
     private Supplier<byte[]> takeFollowing(ProxyLockOwner owner, ByteSource in) {

@@ -1,5 +1,6 @@
 package dev.mainstay.server.sql.remote;
 
+import dev.mainstay.statemachine.mvcc.ByteSource;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -8,6 +9,8 @@ import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 /// The network between [LinkedNodes]. As with TCP, a call that has lost a message delivers no later
 /// one in that direction.
@@ -16,6 +19,9 @@ final class FaultyNetwork implements ClientInterceptor {
     volatile boolean losesRequests;
 
     volatile boolean losesResponses;
+
+    /// The follower's requests so far.
+    final Queue<LinkProtocol.Op> sent = new ConcurrentLinkedQueue<>();
 
     private Runnable reset = () -> {};
 
@@ -53,6 +59,9 @@ final class FaultyNetwork implements ClientInterceptor {
 
             @Override
             public void sendMessage(Q message) {
+                var in = new ByteSource((byte[]) message);
+                var _ = in.varint();
+                sent.add(LinkProtocol.Op.of(in.int8()));
                 isMute |= losesRequests;
                 if (!isMute) {
                     super.sendMessage(message);

@@ -163,6 +163,9 @@ public final class PostponedProof {
         if (!isPending || context.isInside() || prepared == null) {
             return compiled;
         }
+        if (!prepared.isSpeculative()) {
+            var _ = context.block.awaitPredecessors();
+        }
         long epoch = context.view().epoch();
         context.transaction()
                 .prefetch

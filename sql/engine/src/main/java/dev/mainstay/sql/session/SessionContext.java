@@ -206,7 +206,7 @@ public final class SessionContext {
         if (block.awaitAsyncCommits(needed.readsRows())) {
             lostCommits.report();
         }
-        if (isInside || !needed.isDeferred()) {
+        if (isInside || !(needed.isDeferred() || postponed.isBeginning())) {
             // The other statements may be speculative, which is known when they start.
             var _ = block.awaitPredecessors();
         }

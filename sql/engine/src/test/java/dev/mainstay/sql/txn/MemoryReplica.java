@@ -207,9 +207,12 @@ public final class MemoryReplica implements ReplicatedStore {
             return way.apply(session);
         }
         var leader = nodes.stream().filter(node -> node.term != 0).findFirst();
-        return leader.isPresent()
-                ? drawing(leader.get().locks().openForeign(0, session), leader.get().counting)
-                : locks().openOnNode(session);
+        if (leader.isEmpty()) {
+            return locks().openOnNode(session);
+        }
+        var owner = leader.get().locks().openForeign(0, session);
+        owner.setStream(this);
+        return drawing(owner, leader.get().counting);
     }
 
     /// Returns an owner that also makes the draws of a batch, as the lock stream does.
@@ -219,10 +222,6 @@ public final class MemoryReplica implements ReplicatedStore {
                 (self, method, arguments) -> {
                     if (method.getName().equals("equals")) {
                         return self == arguments[0];
-                    }
-                    // The lock stream has no such request, even if its node has just begun to lead.
-                    if (method.getName().equals("releaseEarly")) {
-                        return InvocationHandler.invokeDefault(self, method, arguments);
                     }
                     if (arguments != null && arguments[0] instanceof LockBatch batch) {
                         return batch.take(

@@ -12,7 +12,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Commits a transaction on the leader, and lets the next writers have its updated rows as soon as
+/// Commits a transaction, and lets the next writers on this node have its updated rows as soon as
 /// the command is queued for the log. [Predecessors] is the side of those writers. Thread-safe.
 ///
 /// A successor fails with its predecessor. So only a commit that cannot conflict releases its rows
@@ -46,8 +46,8 @@ final class EarlyLockRelease {
         transaction.queuedCommit = commit;
         boolean isCommitted = false;
         try {
-            var result =
-                    store.commitForClient(effects, () -> transaction.locks.releaseEarly(commit));
+            Runnable offer = () -> transaction.locks.releaseEarly(commit, effects.lockTerm());
+            var result = store.commitForClient(effects, offer);
             isCommitted = result == CommitResult.COMMITTED;
             return result;
         } finally {
@@ -60,7 +60,7 @@ final class EarlyLockRelease {
     private boolean mayRelease(Transaction transaction, Effects effects) {
         return transaction.queuedCommit == null
                 && effects.writes().size() <= WRITES_MAX
-                && effects.lockTerm() == store.term()
+                && effects.lockTerm() != 0
                 && transaction.predecessors().areUndoubted()
                 && AsyncCommits.hasLockedReadSet(transaction, effects);
     }

@@ -89,6 +89,8 @@ public final class KeyLocks {
     public boolean lockPipelined(byte[] key, RowLockMode strength, @Nullable Runnable clash) {
         boolean isFixed = transaction.isolation() != Isolation.READ_COMMITTED;
         return canPipeline()
+                // A pipelined request takes no offer, and a speculative UPDATE has only one row.
+                && !(strength == RowLockMode.REWRITE && transaction.predecessors().mayLockEarly())
                 && (!isFixed || isLarge())
                 && send(key, strength, clash == null ? () -> {} : () -> checkAbsent(key, clash));
     }

@@ -56,7 +56,7 @@ public final class Predecessors {
         try {
             return statement.get();
         } catch (SqlException e) {
-            if (!e.isInterrupt()) {
+            if (!e.isInterrupt() && !transaction.dryRun.isRunning()) {
                 var _ = await();
             }
             throw e;
@@ -75,7 +75,7 @@ public final class Predecessors {
             return null;
         }
         var request = new LockRequest(Key.wrap(key), RowLockMode.REWRITE.mode());
-        if (transaction.locks.holds(request)) {
+        if (transaction.locks.holds(request) || transaction.locks.prefetched().isFree(request)) {
             return null;
         }
         transaction.checkCancelled();
@@ -94,12 +94,12 @@ public final class Predecessors {
     }
 
     /// Without savepoints, a row that was taken early stays written until the transaction ends.
-    private boolean mayLockEarly() {
+    boolean mayLockEarly() {
         return isSpeculating
                 && transaction.isolation() == Isolation.READ_COMMITTED
                 && transaction.savepoints().isEmpty()
                 && pending.size() + settled.size() < ROWS_MAX
-                && transaction.store().term() != 0;
+                && !transaction.dryRun.isRunning();
     }
 
     /// Whether the current snapshot may lack the commit of a predecessor.
@@ -126,7 +126,7 @@ public final class Predecessors {
     }
 
     private static void awaitEnd(QueuedCommit commit) {
-        // The predecessor ends with its verdict, or with this node's leadership.
+        // The predecessor ends with its verdict, or with the loss of its locks.
         var _ =
                 ClusterWait.withoutDeadline(WaitEvent.WAL_WRITE)
                         .until(nanos -> commit.awaitEnd(Duration.ofNanos(nanos)));

@@ -208,7 +208,7 @@ public final class StatementDispatcher implements Dispatcher {
             CompiledStatement compiled, @Nullable Object[] arguments, boolean isUnproven) {
         var transaction = context.transaction();
         var predecessors = transaction.predecessors();
-        boolean isBehind = predecessors.arePending();
+        boolean isBehind = predecessors.arePending() && !transaction.dryRun.isRunning();
         long count =
                 planOf(compiled).isSpeculative()
                         ? predecessors.speculate(() -> countRows(compiled, arguments))

@@ -2,13 +2,15 @@ package dev.mainstay.sql.txn.lock;
 
 import dev.mainstay.sql.txn.lock.LockQueue.Waiter;
 import dev.mainstay.sql.txn.lock.LockTable.Owner;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The lock table's part in early lock release. Thread-safe.
 ///
 /// An owner with a [QueuedCommit] remains a holder of its rows, and leaves an [Offer] in each row's
 /// queue. One request that accepts offers takes the offer, and becomes a further holder. Every
-/// other request waits for all holders, as it would without offers.
+/// other request waits for all holders, as it would without offers. An offer is only for owners of
+/// the same node and stream, because no other node learns how the commit's transaction ends.
 ///
 /// The invariant: the owner of an offer is the last writer that was granted the row.
 public final class EarlyGrants {
@@ -48,14 +50,20 @@ public final class EarlyGrants {
     }
 
     /// Whether an owner that reclaims a row has shared the row with all its conflicting holders. A
-    /// leader never takes a lock from its own sessions, so two of them have the same row only
-    /// through offers. Call it under the table's monitor.
+    /// leader never takes a lock from its own sessions, and takes those of another node only
+    /// together with their lease. So two owners with the same lease, or without one, have the same
+    /// row only through offers. Call it under the table's monitor.
     static boolean wasShared(LockQueue queue, Owner owner, int conflicts) {
-        return owner.isOfFormerLeader
-                && LockRequest.isRow(queue.key)
+        return LockRequest.isRow(queue.key)
                 && queue.holders.entrySet().stream()
                         .filter(holder -> (holder.getValue() & conflicts) != 0)
-                        .allMatch(holder -> holder.getKey().isOfFormerLeader);
+                        .allMatch(holder -> hadSameLease(owner, holder.getKey()));
+    }
+
+    private static boolean hadSameLease(Owner one, Owner other) {
+        return one.former != null
+                && other.former != null
+                && Objects.equals(one.former.lease(), other.former.lease());
     }
 
     /// Takes a queue's offer for a request, which the caller must then grant. Only the first
@@ -67,6 +75,7 @@ public final class EarlyGrants {
         var offer = queue.offer;
         if (offer == null
                 || !owner.acceptsOffer
+                || !Objects.equals(owner.stream, offer.owner.stream)
                 || !(queue.waiters.isEmpty() || queue.waiters.getFirst().equals(waiter))
                 || !queue.holders.containsKey(offer.owner)
                 || !offer.commit.isUndoubted()) {

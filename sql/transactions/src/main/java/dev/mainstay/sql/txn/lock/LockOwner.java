@@ -70,7 +70,7 @@ public interface LockOwner {
         return null;
     }
 
-    /// Lets one call of [#takeEarly] have each row of this owner's commit.
+    /// Lets one call of [#takeEarly] on this node have each row of this owner's commit.
     default void releaseEarly(QueuedCommit commit) {}
 
     /// Requests a lock without waiting for the reply. Returns false and requests nothing if that

@@ -75,9 +75,13 @@ public final class LockTable {
 
         @Nullable QueuedCommit predecessor;
 
-        /// Whether the owner reclaims locks that its own node has granted, as the previous leader.
-        /// Set without the monitor, by the thread that then reclaims them.
-        public boolean isOfFormerLeader;
+        /// Identifies the lock stream of another node's owner; null for an owner of this node. Set
+        /// before the owner's first request.
+        public @Nullable Object stream;
+
+        /// The tenure of the locks that the owner reclaims, if any. Set without the monitor, by the
+        /// thread that then reclaims them.
+        public LockOwner.@Nullable Tenure former;
 
         /// Set without the monitor, by the thread that then requests a lock.
         public long deadlockTimeoutMillis = LockOwner.DEFAULT_DEADLOCK_MILLIS;

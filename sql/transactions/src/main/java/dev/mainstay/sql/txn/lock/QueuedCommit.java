@@ -5,6 +5,7 @@ import dev.mainstay.statemachine.mvcc.Key;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -34,7 +35,7 @@ public final class QueuedCommit {
         return id;
     }
 
-    Iterable<Key> keys() {
+    public Set<Key> keys() {
         return rows.keySet();
     }
 

@@ -339,6 +339,13 @@ public final class LeaderLocks {
             this.term = term;
             this.isForeign = isForeign;
             guarded = isForeign ? ConcurrentHashMap.newKeySet() : Set.of();
+            owner.stream = isForeign ? this : null;
+        }
+
+        /// Lets this owner of another node exchange offers with the owners of the same lock stream:
+        /// see [EarlyGrants]. Must precede its first request.
+        public void setStream(Object stream) {
+            owner.stream = stream;
         }
 
         @Override
@@ -414,7 +421,6 @@ public final class LeaderLocks {
 
         @Override
         public void releaseEarly(QueuedCommit commit) {
-            assert !isForeign : commit.id() + " of another node releases its rows early";
             // A switchover should find each row with one holder.
             if (handOver == HandOver.NONE) {
                 EarlyGrants.offer(table, owner, commit);
@@ -478,7 +484,7 @@ public final class LeaderLocks {
             checkNotLost();
             isWriting = true;
             hasAdvisory |= locks.keySet().stream().anyMatch(LockRequest::isAdvisory);
-            owner.isOfFormerLeader = former.lease() == null;
+            owner.former = former;
             return term.wereKept(former, locks, table) && table.reclaim(owner, locks);
         }
 

@@ -182,16 +182,37 @@ public final class OwnedLocks {
             keeper.checkKept(true);
             present.setDeadlockTimeout(deadlockMillis.getAsLong());
             prefetched.release();
-            var predecessor = present.takeEarly(request, timeoutNanos);
-            keeper.record(present, List.of(request));
-            return Optional.ofNullable(predecessor);
+            var requests = List.of(request);
+            var predecessor =
+                    prefetched.undoIfFailed(present, requests, () -> takeEarly(present, request));
+            keeper.record(present, requests);
+            return predecessor;
         });
     }
 
-    /// See [LockOwner#releaseEarly].
-    public void releaseEarly(QueuedCommit commit) {
+    private Optional<QueuedCommit> takeEarly(LockOwner present, LockRequest request) {
+        long began = System.nanoTime();
+        var predecessor = present.takeEarly(request, timeoutNanos);
+        if (predecessor == null || predecessor.isUndoubted()) {
+            return Optional.ofNullable(predecessor);
+        }
+        declineOffer(present, request, began);
+        return Optional.empty();
+    }
+
+    /// Returns a row whose offer is void, which a remote leader cannot know, and waits for all its
+    /// holders. The request keeps its place in the queue.
+    private void declineOffer(LockOwner present, LockRequest request, long askedNanos) {
+        present.reduceSoon(Map.of(request.key(), held.modes(request.key())));
+        present.setFirstAsked(askedNanos);
+        var _ = present.take(request, true, timeoutNanos);
+        present.setFirstAsked(null);
+    }
+
+    /// See [LockOwner#releaseEarly]. Does nothing if the term that the commit names is over.
+    public void releaseEarly(QueuedCommit commit, long term) {
         var present = keeper.owner();
-        if (present != null) {
+        if (present != null && !present.isLost() && present.tenure().term() == term) {
             present.releaseEarly(commit);
         }
     }
