@@ -113,7 +113,14 @@ final class SqlHotRowWorkload implements Workload {
         var update = "update %s set n = n + 1 where id = ?".formatted(table(scope.site()));
         var value = ReplyEvents.tree(row);
         SqlLink.Work<Integer> add =
-                c -> SqlText.change(c, update, row) + SqlText.change(c, update, 0);
+                c -> {
+                    int count = SqlText.change(c, update, row) + SqlText.change(c, update, 0);
+                    if (isRouted && row == 1) {
+                        // The other writers queue up meanwhile, and then form chains.
+                        var _ = SqlText.rows(c, "select 1 from pg_sleep(0.12)");
+                    }
+                    return count;
+                };
         SteppingWorker.Step write =
                 () -> {
                     var _ =
