@@ -139,8 +139,9 @@ final class GrantedLease {
         if (slowTicks > SLOW_TICKS || (slowTicks > 0 && members.isImpaired(node.member()))) {
             return locks.delaysOthers(node.isBehind(), TOLERATED_WAIT);
         }
+        // Such a node lags by each of its round trips, and a large commit takes many.
         return members.hasSlowNetwork(node.member())
-                && locks.delaysOthers(false, TOLERATED_NETWORK_WAIT);
+                && locks.delaysOthers(true, TOLERATED_NETWORK_WAIT);
     }
 
     /// A probe may take longer than a tick, so probes stop before they prolong the lease much.

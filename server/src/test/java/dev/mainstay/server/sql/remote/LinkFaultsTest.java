@@ -188,6 +188,15 @@ class LinkFaultsTest {
         assertEvictionBehindAHolder();
     }
 
+    @Test
+    void aNodeWithASlowNetwork_alsoLosesALockThatItHadBeforeTheWait() {
+        nodes.isNetworkSlow = true;
+        assertThat(there.ask("begin; " + BUMP)).contains("UPDATE 1");
+
+        assertThat(here.ask(BUMP)).startsWith("UPDATE 1");
+        assertThat(there.ask("commit")).contains("! 40001");
+    }
+
     private void assertEvictionBehindAHolder() {
         try (var other = leader.connect()) {
             other.ask("begin; " + BUMP);
