@@ -5,6 +5,7 @@ import dev.mainstay.jepsen.disk.DiskLatency;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -83,7 +84,7 @@ public final class CompareSteady {
             var _ = system.loads().initialize();
             var _ = TPC_B.run(system.loads(), system.isJava() ? options.number("warmup") : 1);
         }
-        measureApply(systems);
+        measureSerialThreads(systems);
         if (options.number("seconds") > 0) {
             for (var system : systems) {
                 measureWaits(system);
@@ -95,26 +96,32 @@ public final class CompareSteady {
                 (row, cells) -> System.out.printf("| %s | %s |%n", row, String.join(" | ", cells)));
     }
 
-    private void measureApply(List<SqlSystem> systems) throws IOException {
-        var threads = new ArrayList<ApplyThreads>();
+    private void measureSerialThreads(List<SqlSystem> systems) throws IOException {
+        var threads = new ArrayList<SerialThreads>();
+        var means = new ArrayList<Map<SerialThreads.Job, Double>>();
         for (var system : systems) {
-            threads.add(ApplyThreads.of(system));
+            threads.add(SerialThreads.of(system));
+            means.add(new EnumMap<>(SerialThreads.Job.class));
         }
         int rounds = options.number("rounds");
-        var least = new double[systems.size()];
-        var most = new double[systems.size()];
-        for (int round = 0; round < rounds; round++) {
+        for (int round = 1; round <= rounds; round++) {
             for (int i = 0; i < systems.size(); i++) {
+                var mean = means.get(i);
                 var micros = threads.get(i).measure(TPC_B, systems.get(i).loads(), ROUND_SECONDS);
-                least[i] += micros.getMin() / rounds;
-                most[i] += micros.getMax() / rounds;
+                micros.forEach((job, time) -> mean.merge(job, time / rounds, Double::sum));
+                System.out.printf(
+                        "%s: round %d: %.0f µs to apply%n",
+                        systems.get(i).name(), round, micros.get(SerialThreads.Job.APPLY));
             }
         }
-        for (int i = 0; i < systems.size(); i++) {
-            add(
-                    "µs of the apply thread for a TPC-B transaction",
-                    systems.get(i),
-                    "%.0f to %.0f".formatted(least[i], most[i]));
+        for (var job : SerialThreads.Job.values()) {
+            for (int i = 0; i < systems.size(); i++) {
+                var mean = means.get(i).get(job);
+                add(
+                        "the thread that " + job.description,
+                        systems.get(i),
+                        mean == null ? "" : "%.0f µs".formatted(mean));
+            }
         }
     }
 
