@@ -8,19 +8,22 @@ import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 /// the node's start, and not an election or a change of members months later.
 final class RatisInternals {
 
-    private static final String PACKAGE = "org.apache.ratis.server.impl.";
-    private static final String DIVISION = "RaftServerImpl";
+    private static final String PACKAGE = "org.apache.ratis.server.";
+    private static final String DIVISION = "impl.RaftServerImpl";
 
     static final Call CHANGE_TO_CANDIDATE = method(DIVISION, "changeToCandidate", boolean.class);
     static final Call SET_FIRST_ELECTION = method(DIVISION, "setFirstElection", Object.class);
     static final Call START_AS_PEER = method(DIVISION, "startAsPeer", RaftPeerRole.class);
     static final Call SET_ROLE = method(DIVISION, "setRole", RaftPeerRole.class, Object.class);
-    static final Call CATCH_UP = method("FollowerInfoImpl", "catchUp");
+    static final Call CATCH_UP = method("impl.FollowerInfoImpl", "catchUp");
     static final Variable EXECUTOR = field(DIVISION, "serverExecutor", "ExecutorService");
     static final Variable PROPERTIES = field(DIVISION, "divisionProperties", "DivisionProperties");
     static final Variable FOLLOWERS =
-            field("LeaderStateImpl", "followerInfoMap", "FollowerInfoMap");
-    static final Variable FOLLOWERS_BY_ID = field("LeaderStateImpl$FollowerInfoMap", "map", "Map");
+            field("impl.LeaderStateImpl", "followerInfoMap", "FollowerInfoMap");
+    static final Variable FOLLOWERS_BY_ID =
+            field("impl.LeaderStateImpl$FollowerInfoMap", "map", "Map");
+    static final Variable CACHE_EVICTION =
+            field("raftlog.segmented.SegmentedRaftLog", "cacheEviction", "AwaitToRun");
 
     record Call(Method method) {
         void invoke(Object target, Object... arguments) {
@@ -80,6 +83,7 @@ final class RatisInternals {
 
     private static LinkageError missing(String owner, String name) {
         return new LinkageError(
-                "this version of Ratis lacks %s.%s, which Mainstay needs".formatted(owner, name));
+                "this version of Ratis lacks %s.%s, which Mainstay needs"
+                        .formatted(owner.substring(owner.lastIndexOf('.') + 1), name));
     }
 }

@@ -34,7 +34,9 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
 import org.apache.ratis.server.storage.RaftStorage.StartupOption;
+import org.apache.ratis.util.AwaitToRun;
 import org.apache.ratis.util.ExitUtils;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
@@ -459,6 +461,10 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
     @Override
     public void close() {
         isClosing = true;
+        // Ratis would wait for this thread under the log's lock, which the thread may need.
+        if (division().getRaftLog() instanceof SegmentedRaftLog log) {
+            ((AwaitToRun) RatisInternals.CACHE_EVICTION.get(log)).close();
+        }
         closeQuietly(server);
     }
 

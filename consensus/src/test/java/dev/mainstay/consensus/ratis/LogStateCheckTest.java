@@ -5,10 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.consensus.LogPosition;
+import dev.mainstay.support.Await;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
+import org.apache.ratis.util.AwaitToRun;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -80,5 +86,40 @@ class LogStateCheckTest {
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("replace this member");
         assertThat(SegmentFile.in(current)).isEqualTo(segments);
+    }
+
+    @Test
+    void aMemberStops_althoughAnEvictionFromTheLogsCacheIsAboutToTakeTheLock(@TempDir Path other)
+            throws Exception {
+        try (var group = LocalGroup.started(other, 1)) {
+            var node = group.awaitLeader();
+            var log =
+                    (SegmentedRaftLog)
+                            Objects.requireNonNull(node.log().current()).division().getRaftLog();
+            var isEvicting = new AtomicBoolean();
+            var eviction =
+                    new AwaitToRun(
+                                    "eviction",
+                                    () -> {
+                                        isEvicting.set(true);
+                                        while (!Thread.currentThread().isInterrupted()) {
+                                            LockSupport.park();
+                                        }
+                                        log.writeLock().close();
+                                    })
+                            .start();
+            ((AwaitToRun) RatisInternals.CACHE_EVICTION.get(log)).close();
+            RatisInternals.CACHE_EVICTION.set(log, eviction);
+            Await.until(
+                    "the eviction begins",
+                    () -> {
+                        eviction.signal();
+                        return isEvicting.get();
+                    });
+
+            node.stop();
+
+            assertThat(log.isOpened()).isFalse();
+        }
     }
 }
