@@ -64,7 +64,6 @@ public final class BackgroundBudget {
     private double share = SHARE_MIN;
     private double usualNanos = Double.POSITIVE_INFINITY;
     private double leastNanos = Double.POSITIVE_INFINITY;
-    private long pausedNanos;
 
     /// The time up to which the share is used up.
     private long spentUntil;
@@ -135,7 +134,7 @@ public final class BackgroundBudget {
         spentUntil = now + Math.min(debt, PAUSE_NANOS_MAX);
         long pause = Math.max(0, spentUntil - now);
         hasPaused |= pause > 0;
-        pausedNanos += pause;
+
         return pause;
     }
 
@@ -163,6 +162,6 @@ public final class BackgroundBudget {
     }
 
     public synchronized Map<String, Double> gauges() {
-        return Map.of("share", isLimited() ? share : 1, "paused_seconds", pausedNanos / 1e9);
+        return Map.of("share", isLimited() ? share : 1);
     }
 }

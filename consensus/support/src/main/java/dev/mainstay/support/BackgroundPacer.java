@@ -44,6 +44,20 @@ public final class BackgroundPacer {
         pacer.readAt = pacer.beganAt - STALE_NANOS;
     }
 
+    /// Returns work for another thread that helps this one, and is exempt whenever this one is.
+    public static Runnable forWorker(Runnable work) {
+        var isAwaited = OF_THREAD.get().isAwaited;
+        return () -> {
+            beginWork();
+            var before = exemptWhile(isAwaited);
+            try {
+                work.run();
+            } finally {
+                exemptWhile(before);
+            }
+        };
+    }
+
     /// Returns whether this thread must give way to short transactions.
     public static boolean isYielding() {
         var pacer = OF_THREAD.get();

@@ -2,6 +2,7 @@ package dev.mainstay.support;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -26,10 +27,19 @@ class BackgroundPacerTest {
     }
 
     @Test
-    void theHolderOfAnAwaitedLock_doesNotGiveWay() {
+    void theHolderOfAnAwaitedLock_andItsWorkers_doNotGiveWay() {
         var before = BackgroundPacer.exemptWhile(() -> true);
         try {
             assertThat(yieldsAfterRequests()).isFalse();
+            Runnable worker =
+                    () -> {
+                        long began = System.nanoTime();
+                        Await.until(() ->
+                                yieldsAfterRequests()
+                                        || BackgroundBudget.OF_PROCESS.hasRequestAfter(began));
+                        assertThat(yieldsAfterRequests()).isFalse();
+                    };
+            CompletableFuture.runAsync(BackgroundPacer.forWorker(worker)).join();
         } finally {
             BackgroundPacer.exemptWhile(before);
         }

@@ -158,6 +158,7 @@ final class MetricNames {
                             "Large transactions that are committed and not yet folded."),
                     counter("store.lsn", "applied_bytes", "Bytes of commands that were applied."),
                     plain("jobs.failing", "Background jobs that keep failing, or are stuck."),
+                    plain("background.share", "The share of the processors for bulk work."),
                     plain("subscriptions.failing", "Subscriptions that an error has stopped."),
                     plain("store.bytes_on_disk", "Bytes of the state on disk."),
                     plain("store.cache_bytes", "Bytes of memory for blocks and what is written."),

@@ -28,13 +28,13 @@ public final class ParallelWorkers {
         if (running.getAndUpdate(count -> count < limit ? count + 1 : count) >= limit) {
             return null;
         }
+        var paced = BackgroundPacer.forWorker(work);
         try {
             return SqlThreads.submit(
                     "sql-worker",
                     () -> {
                         try {
-                            BackgroundPacer.beginWork();
-                            work.run();
+                            paced.run();
                         } finally {
                             NodeHeap.OF_PROCESS.done();
                             running.decrementAndGet();
