@@ -47,7 +47,7 @@ class RowOffersTest {
     void createTable() {
         local.ask(
                 "create table hot (id int primary key, n int); insert into hot values (1, 1), (2,"
-                    + " 1)");
+                        + " 1)");
         nodes.startRenewals();
     }
 
