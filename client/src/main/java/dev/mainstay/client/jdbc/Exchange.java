@@ -48,7 +48,7 @@ final class Exchange {
     private int readies;
 
     private int statements;
-    private boolean endsInSync;
+    private char lastType;
 
     private final List<Message> held = new ArrayList<>();
     private int heldReadies;
@@ -126,7 +126,12 @@ final class Exchange {
     private void count(char type) {
         readies += type == 'S' || type == 'Q' || type == 'F' ? 1 : 0;
         statements += type == 'E' || type == 'Q' ? 1 : 0;
-        endsInSync = type == 'S';
+        lastType = type;
+    }
+
+    /// Returns whether the bytes so far end with a Sync or a Query.
+    boolean endsInWholeRequest() {
+        return (lastType == 'S' || lastType == 'Q') && lacking == 0 && header.position() == 0;
     }
 
     /// Holds a message back, and returns whether the held messages must be shown now.
@@ -156,7 +161,7 @@ final class Exchange {
         var released = new ArrayList<>(held);
         clearHeld();
         for (var message : released) {
-            if (message.type() == 'G' && endsInSync) {
+            if (message.type() == 'G' && lastType == 'S') {
                 // The node ignores a Sync during a COPY, and pgjdbc sends another.
                 readies--;
             }

@@ -50,6 +50,9 @@ final class MovingSession {
     private boolean isExchanging;
     private boolean isInBlock;
     private boolean isOnFollower;
+    private boolean hasUnflushed;
+
+    /// The node's last words may still be readable then.
     private boolean hasWriteFailed;
 
     /// Whether the last replay has run out of time.
@@ -88,13 +91,29 @@ final class MovingSession {
             var current = node;
             if (current != null && !hasWriteFailed) {
                 current.write(bytes, from, length);
-                current.flush();
             }
         } catch (IOException e) {
-            // The node's last words may still be readable.
             hasWriteFailed = true;
         }
         exchange.addRequest(bytes, from, length);
+        hasUnflushed = true;
+        // pgjdbc may send a COMMIT before it reads this request's answer. Both must reach the node
+        // together, because a receipt holds only the answers that the node has not sent.
+        if (!exchange.endsInWholeRequest()) {
+            flush();
+        }
+    }
+
+    private void flush() {
+        var current = node;
+        try {
+            if (current != null && hasUnflushed && !hasWriteFailed) {
+                current.flush();
+            }
+        } catch (IOException e) {
+            hasWriteFailed = true;
+        }
+        hasUnflushed = false;
     }
 
     private void begin(boolean wantsFollower) throws IOException {
@@ -160,6 +179,7 @@ final class MovingSession {
     ///
     /// @param timeoutMillis 0 for none
     @Nullable Message read(int timeoutMillis) throws SocketTimeoutException {
+        flush();
         while (released.isEmpty() && !isClosed()) {
             var current = node;
             try {

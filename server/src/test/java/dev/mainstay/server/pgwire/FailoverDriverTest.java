@@ -138,6 +138,21 @@ class FailoverDriverTest {
         }
     }
 
+    /// An answer that the node sent earlier could be lost, and would be in no receipt.
+    @Test
+    void aRequestWhoseAnswerIsReadLater_isSentWithTheNextRequest() throws SQLException {
+        try (var on = connect(proxy.address(), "&autosave=always&cleanupSavepoints=true")) {
+            on.setAutoCommit(false);
+            answer(on, "UPDATE t SET n = n + 1");
+            proxy.roundTrips.set(0);
+            for (int i = 0; i < 10; i++) {
+                answer(on, "UPDATE t SET n = n + 1");
+                answer(other, "SELECT pg_sleep(0.01)");
+            }
+            assertThat(proxy.roundTrips).hasValue(10);
+        }
+    }
+
     @Tag("long")
     @Tag("release")
     @ParameterizedTest
