@@ -38,7 +38,7 @@ class IsolationDetectorTest {
 
     private static MemberStatus standing(Role role, long term, @Nullable MemberId leader) {
         var none = LogIndex.NONE;
-        return new MemberStatus(A.id(), role, term, true, leader, none, none, none, none);
+        return new MemberStatus(A.id(), role, term, true, leader, none, none, none);
     }
 
     private long silentMillis(MemberId member) {

@@ -294,6 +294,12 @@ public final class RatisLog implements ReplicatedLog {
         return MemberStatus.stopped(self, plan.machine().durable());
     }
 
+    /// Returns the highest index in this member's log, which may not be on disk yet.
+    LogIndex lastIndex() {
+        var server = lifecycle.current();
+        return server == null ? status().flushed() : RatisTypes.index(server.lastIndex());
+    }
+
     @Override
     public LogCondition condition() {
         var server = lifecycle.current();

@@ -385,7 +385,6 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
                 leaderId(),
                 committed(told),
                 RatisTypes.index(info.getLastAppliedIndex()),
-                RatisTypes.index(lastIndex()),
                 RatisTypes.index(log.getFlushIndex()));
     }
 

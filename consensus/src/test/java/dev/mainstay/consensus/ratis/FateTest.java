@@ -50,7 +50,7 @@ class FateTest {
         try (var group = LocalGroup.started(root, 3)) {
             var old = group.awaitLeader();
             old.commit("before");
-            var before = old.log().status().last();
+            var before = old.log().lastIndex();
             for (var follower : group.followersOf(old)) {
                 group.firewall().cut(follower.id(), old.id());
             }
@@ -217,9 +217,9 @@ class FateTest {
             var leader = group.awaitLeader();
             leader.commit("before");
             group.isolate(leader);
-            var last = leader.log().status().last();
+            var last = leader.log().lastIndex();
             var flying = leader.propose("x");
-            Await.until("in the log", () -> leader.log().status().last().compareTo(last) > 0);
+            Await.until("in the log", () -> leader.log().lastIndex().compareTo(last) > 0);
 
             leader.stop();
 

@@ -30,12 +30,11 @@ class LostAnswerTest {
         Await.until(
                 "the follower has it",
                 () ->
-                        leader.log().status().last().value()
-                                        > leader.log().status().committed().value()
+                        leader.log().lastIndex().value() > leader.log().status().committed().value()
                                 && follower.log()
                                         .status()
                                         .flushed()
-                                        .equals(leader.log().status().last()));
+                                        .equals(leader.log().lastIndex()));
         // The answer leaves a moment after the entry is on disk.
         Thread.sleep(Duration.ofMillis(500));
         group.firewall().heal();
@@ -99,7 +98,7 @@ class LostAnswerTest {
 
             Await.until(
                     "the leader knows",
-                    () -> leader.log().matchIndex(deaf.id()).equals(leader.log().status().last()));
+                    () -> leader.log().matchIndex(deaf.id()).equals(leader.log().lastIndex()));
         }
     }
 }

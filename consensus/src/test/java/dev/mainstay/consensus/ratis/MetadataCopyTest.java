@@ -229,12 +229,12 @@ class MetadataCopyTest {
             var leader = group.awaitLeader();
             leader.commit("a");
             var log = leader.log();
-            var last = log.status().last();
+            var last = log.lastIndex();
             var server = Objects.requireNonNull(log.current());
 
             server.close();
 
-            assertThat(server.status(-1).last()).isEqualTo(last);
+            assertThat(server.lastIndex()).isEqualTo(last.value());
             assertThat(server.status(-1).isLeader()).isFalse();
         }
     }

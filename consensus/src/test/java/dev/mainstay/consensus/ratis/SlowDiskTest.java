@@ -48,7 +48,7 @@ class SlowDiskTest {
         }
         var division = Objects.requireNonNull(leader.log().current()).division();
         var next = Arrays.stream(division.getInfo().getFollowerNextIndices()).min().orElseThrow();
-        return leader.log().status().last().value() + 1 - next;
+        return leader.log().lastIndex().value() + 1 - next;
     }
 
     @Test

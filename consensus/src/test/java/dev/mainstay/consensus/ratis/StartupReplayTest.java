@@ -73,7 +73,7 @@ class StartupReplayTest {
         try (var group = LocalGroup.started(root, 2)) {
             var node = group.awaitLeader();
             node.commit("a");
-            var before = node.log().status().last();
+            var before = node.log().lastIndex();
             group.followersOf(node).getFirst().stop();
             var _ = node.propose("uncommitted");
             Await.until("appended", () -> node.log().matchIndex(node.id()).compareTo(before) > 0);

@@ -126,8 +126,8 @@ public final class EventLog {
         // The silence is unknown while the log handles a message, which under load is most of the
         // time. A log that has grown shows that the leader is alive.
         long silent = silentMillis.getAsLong();
-        boolean hasGrown = status.last().value() > lastIndex;
-        lastIndex = status.last().value();
+        boolean hasGrown = status.flushed().value() > lastIndex;
+        lastIndex = status.flushed().value();
         var leader = status.leader();
         // The next leader's first message must not count for the old leader.
         if (leader != null

@@ -315,7 +315,6 @@ public final class PulledLog implements ReplicatedLog {
                 leader(),
                 new LogIndex(Math.max(committed, applied.value())),
                 applied,
-                applied,
                 applied);
     }
 

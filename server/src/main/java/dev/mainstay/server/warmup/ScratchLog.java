@@ -116,7 +116,7 @@ final class ScratchLog implements ReplicatedLog, GroupCommit.Appender {
     @Override
     public MemberStatus status() {
         var at = last;
-        return new MemberStatus(SELF, Role.LEADER, TERM, true, SELF, at, at, at, at);
+        return new MemberStatus(SELF, Role.LEADER, TERM, true, SELF, at, at, at);
     }
 
     @Override

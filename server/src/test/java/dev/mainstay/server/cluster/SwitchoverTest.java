@@ -34,7 +34,7 @@ class SwitchoverTest {
             new Switchover(
                     () -> {
                         var at = new LogIndex(1);
-                        return new MemberStatus(N3, Role.FOLLOWER, 1, true, leader, at, at, at, at);
+                        return new MemberStatus(N3, Role.FOLLOWER, 1, true, leader, at, at, at);
                     },
                     (_, _) -> {
                         leader = elected.remove();
@@ -67,15 +67,7 @@ class SwitchoverTest {
                 new Switchover(
                         () ->
                                 new MemberStatus(
-                                        N3,
-                                        Role.FOLLOWER,
-                                        term.get(),
-                                        true,
-                                        leader,
-                                        at,
-                                        at,
-                                        at,
-                                        at),
+                                        N3, Role.FOLLOWER, term.get(), true, leader, at, at, at),
                         (_, _) -> leader = term.addAndGet(2) == 3 ? N1 : N2);
 
         assertThat(reelecting.run(N2, LONG)).isEqualTo(N2);
@@ -87,7 +79,7 @@ class SwitchoverTest {
         var limits = new ArrayList<Duration>();
         var recording =
                 new Switchover(
-                        () -> new MemberStatus(N3, Role.FOLLOWER, 1, true, leader, at, at, at, at),
+                        () -> new MemberStatus(N3, Role.FOLLOWER, 1, true, leader, at, at, at),
                         (_, timeout) -> {
                             limits.add(timeout);
                             leader = N2;
@@ -104,7 +96,7 @@ class SwitchoverTest {
                 new Switchover(
                         () -> {
                             var at = new LogIndex(1);
-                            return new MemberStatus(N3, Role.FOLLOWER, 1, true, N1, at, at, at, at);
+                            return new MemberStatus(N3, Role.FOLLOWER, 1, true, N1, at, at, at);
                         },
                         (_, _) -> {
                             throw new LogOperationException(Kind.FAILED, "n2 does not answer");

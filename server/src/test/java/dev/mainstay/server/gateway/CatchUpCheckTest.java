@@ -27,7 +27,7 @@ class CatchUpCheckTest {
     private MemberStatus status() {
         var last = new LogIndex(committed);
         return new MemberStatus(
-                SELF, Role.FOLLOWER, 1, false, null, last, new LogIndex(applied), last, last);
+                SELF, Role.FOLLOWER, 1, false, null, last, new LogIndex(applied), last);
     }
 
     private void join() {

@@ -23,8 +23,7 @@ class StartupBacklogTest {
         nanoTime = Duration.ofMillis(millis).toNanos();
         var last = new LogIndex(committed);
         var status =
-                new MemberStatus(
-                        SELF, role, 1, false, leader, last, new LogIndex(applied), last, last);
+                new MemberStatus(SELF, role, 1, false, leader, last, new LogIndex(applied), last);
         backlog.update(status);
         return backlog.isPending(status);
     }

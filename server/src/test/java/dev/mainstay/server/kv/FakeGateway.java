@@ -235,7 +235,7 @@ public final class FakeGateway implements Gateway, Leases, AutoCloseable {
         var at = new LogIndex(Math.max(index, 0));
         var leader = hasLeader ? (isLeader ? SELF : OTHER) : null;
         var role = hasLeader && isLeader ? Role.LEADER : Role.FOLLOWER;
-        return new MemberStatus(SELF, role, term, isLeader, leader, at, at, at, at);
+        return new MemberStatus(SELF, role, term, isLeader, leader, at, at, at);
     }
 
     @Override

@@ -169,7 +169,7 @@ final class GatewayWaits {
     private boolean needsOnlyLeader() {
         var status = gateway.status();
         return status.leader() == null
-                && status.last().value() > 0
+                && status.flushed().value() > 0
                 && status.applied().compareTo(status.committed()) >= 0
                 && gateway.pullStatus() == null
                 && gateway.membership().find(status.self()).isPresent();

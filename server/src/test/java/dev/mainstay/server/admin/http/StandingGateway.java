@@ -54,7 +54,7 @@ public final class StandingGateway implements Gateway, Members {
     private static MemberStatus standing(
             MemberId self, Role role, boolean isReady, @Nullable MemberId leader, long committed) {
         var last = new LogIndex(committed);
-        return new MemberStatus(self, role, 3, isReady, leader, last, new LogIndex(9), last, last);
+        return new MemberStatus(self, role, 3, isReady, leader, last, new LogIndex(9), last);
     }
 
     @Override

@@ -62,7 +62,7 @@ public final class TestGateway implements Gateway, AutoCloseable {
     public MemberStatus status() {
         var none = LogIndex.NONE;
         return new MemberStatus(
-                SELF, Role.FOLLOWER, term, false, hasLeader ? SELF : null, none, none, none, none);
+                SELF, Role.FOLLOWER, term, false, hasLeader ? SELF : null, none, none, none);
     }
 
     @Override

@@ -36,7 +36,7 @@ class LeaderWaitTest {
     private MemberStatus status() {
         var at = new LogIndex(1);
         var leader = ++looks >= ledFrom ? OTHER : null;
-        return new MemberStatus(SELF, Role.FOLLOWER, 1, false, leader, at, at, at, at);
+        return new MemberStatus(SELF, Role.FOLLOWER, 1, false, leader, at, at, at);
     }
 
     @Test
