@@ -21,6 +21,9 @@ public class CountingMachine implements StateMachine {
 
     private record State(LogPosition at, List<String> commands) {}
 
+    /// As a poison, this fails the entries of Raft itself, which have no command.
+    public static final String NO_COMMAND = "(no command)";
+
     private final Path directory;
     private final List<String> commands = new ArrayList<>();
     private LogPosition applied = LogPosition.NONE;
@@ -75,6 +78,9 @@ public class CountingMachine implements StateMachine {
 
     @Override
     public synchronized void advancedTo(LogPosition at) {
+        if (NO_COMMAND.equals(poison)) {
+            throw new IllegalStateException("cannot advance to " + at);
+        }
         if (at.index().compareTo(applied.index()) > 0) {
             applied = at;
         }

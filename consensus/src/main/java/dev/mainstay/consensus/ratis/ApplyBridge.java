@@ -216,9 +216,14 @@ final class ApplyBridge extends BaseStateMachine {
             machine.apply(EntryCodec.decode(at, ByteBuffer.wrap(bytes)));
             events.entryApplied(bytes.length);
         } catch (RuntimeException | Error e) {
-            events.failed("cannot apply the entry at index " + log.getIndex(), e);
+            applyFailed(log.getIndex(), e);
             throw e;
         }
+    }
+
+    /// Ratis would report only that it has stopped, seconds later and without the cause.
+    private void applyFailed(long index, Throwable cause) {
+        events.failed("cannot apply the entry at index " + index, cause);
     }
 
     /// See [StateMachine#preload].
@@ -245,8 +250,13 @@ final class ApplyBridge extends BaseStateMachine {
         var at = new LogPosition(term, new LogIndex(index));
         events.applying(at);
         updateLastAppliedTermIndex(term, index);
-        machine.advancedTo(at);
-        events.entryApplied(0);
+        try {
+            machine.advancedTo(at);
+            events.entryApplied(0);
+        } catch (RuntimeException | Error e) {
+            applyFailed(index, e);
+            throw e;
+        }
         timer.end(source.getLastCommittedIndex() > index);
         announceReady();
     }

@@ -53,6 +53,23 @@ class FailureTest {
         }
     }
 
+    @Test
+    void aMemberThatCannotApplyALeadersFirstEntry_namesTheCause() throws Exception {
+        try (var group = LocalGroup.started(root, 3)) {
+            var leader = group.awaitLeader();
+            var bad = group.followersOf(leader).getFirst();
+            leader.commit("before");
+            Await.until("the member has caught up", () -> bad.machine().has("before"));
+            bad.machine().poison(CountingMachine.NO_COMMAND);
+
+            var next = group.followersOf(leader).getLast();
+            leader.log().transferLeadership(next.id(), Duration.ofMinutes(1));
+
+            Await.until("the failure is told", () -> bad.heard().failure().isPresent());
+            assertThat(bad.heard().failure().orElseThrow()).startsWith("cannot apply the entry");
+        }
+    }
+
     /// A state machine that applies nothing while the test holds it.
     private static final class HeldMachine extends CountingMachine {
 

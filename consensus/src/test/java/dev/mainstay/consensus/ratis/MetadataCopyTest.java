@@ -13,8 +13,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.server.raftlog.RaftLogBase;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -220,6 +222,19 @@ class MetadataCopyTest {
 
     private static boolean isRatisOwn(Path file) {
         return file.endsWith("raft-meta") || file.endsWith("raft-meta.conf");
+    }
+
+    @Test
+    void theStatus_waitsForNoWriterOfTheLog() throws Exception {
+        try (var group = LocalGroup.started(directory, 1)) {
+            var log = group.awaitLeader().log();
+            var entries = Objects.requireNonNull(log.current()).division().getRaftLog();
+            try (var _ = ((RaftLogBase) entries).writeLock()) {
+                var status = CompletableFuture.supplyAsync(log::status);
+                Await.until("the status is read", status::isDone);
+                assertThat(status.get().isLeader()).isTrue();
+            }
+        }
     }
 
     /// Asking for the status of a member that is stopping gives an answer, not an error.
