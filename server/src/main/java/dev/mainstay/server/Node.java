@@ -167,6 +167,9 @@ public final class Node implements AutoCloseable {
                 Runtime.getRuntime().maxMemory() >> 20,
                 config.storage().blockCacheBytes() >> 20,
                 config.storage().writeBufferBytes() >> 20);
+        if (config.storage().bypassesCaches()) {
+            LOG.info("reads rows without its own caches, because memory.bypass_caches is set");
+        }
         if (Thresholds.areTiny()) {
             LOG.warn("runs with -D{}=tiny, which is slow and only for tests", Thresholds.PROPERTY);
         }
@@ -360,8 +363,8 @@ public final class Node implements AutoCloseable {
         gateway.conditions().reportWarmup(warmup::isRunning);
         metrics.gauge(
                 "warming_up",
-                "1 until this node has ended its warm-up.",
-                () -> warmup.isRunning() ? 1 : 0);
+                "1 while the warm-up of this node advances.",
+                () -> warmup.isAdvancing() ? 1 : 0);
         SqlThreads.execute("sql-warmup", () -> sql.warmUp(threads::isStopping));
         core.addJobs(jobs);
         jobs.everywhere("hold log for archive", archiver::runUpkeep).every(Duration.ofMillis(500));

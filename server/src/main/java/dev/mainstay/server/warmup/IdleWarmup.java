@@ -39,6 +39,9 @@ public final class IdleWarmup implements AutoCloseable {
     /// While the machine is busy, the pauses double up to this multiple.
     private static final int BACKOFF_MAX = 16;
 
+    /// After the time of so many pauses without a burst, the warm-up counts as stalled.
+    private static final int STALL_PAUSES = 600;
+
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
     private final Limits limits;
@@ -51,6 +54,9 @@ public final class IdleWarmup implements AutoCloseable {
 
     /// Volatile: written by any thread of the scratch node.
     private volatile @Nullable Throwable failure;
+
+    /// Volatile: written at the start, and by the warm-up's thread after each burst.
+    private volatile long advancedNanos = System.nanoTime();
 
     /// @param transactions how many to run
     /// @param delay the time before the first pause
@@ -115,6 +121,7 @@ public final class IdleWarmup implements AutoCloseable {
     }
 
     public void start() {
+        advancedNanos = System.nanoTime();
         thread.start();
     }
 
@@ -125,6 +132,12 @@ public final class IdleWarmup implements AutoCloseable {
 
     public boolean isRunning() {
         return thread.isAlive();
+    }
+
+    /// Returns whether it is worth waiting for the end. A busy machine may never allow a burst.
+    public boolean isAdvancing() {
+        return isRunning()
+                && System.nanoTime() - advancedNanos < limits.pause.toNanos() * STALL_PAUSES;
     }
 
     private void runOrWarn() {
@@ -149,6 +162,7 @@ public final class IdleWarmup implements AutoCloseable {
             long bursts = limits.total.dividedBy(limits.burst);
             for (long burst = 0; burst < bursts && awaitIdle(); burst++) {
                 runBurst(load);
+                advancedNanos = System.nanoTime();
             }
         }
     }

@@ -112,11 +112,20 @@ class IdleWarmupTest {
         try (var warmup =
                 start(limits(40), new Signals(() -> 0, commits::get, load(0.6), () -> -1))) {
             awaitPauses();
+            Await.until("a rolling restart need not wait", () -> !warmup.isAdvancing());
             assertThat(warmup.isRunning()).isTrue();
 
             commits.set(40);
             Await.until("the warm-up ends", () -> !warmup.isRunning());
             assertThat(warmup.transactions()).isZero();
+        }
+    }
+
+    @Test
+    void countsAsAdvancing_fromItsStart() {
+        var patient = new Limits(40, HOUR, HOUR, HOUR, HOUR);
+        try (var warmup = start(patient, new Signals(() -> 0, () -> 0, load(0), () -> -1))) {
+            assertThat(warmup.isAdvancing()).isTrue();
         }
     }
 
