@@ -51,7 +51,7 @@ release_simulation() {
   # Searches have found these: faults that hit one leader after another, lost packets, a slow network,
   # a checkpoint on a slow disk, and a leader that applies slowly.
   local seed
-  for seed in 10124 30395 42229 43028 44096; do check jepsen/simulate --seed $seed; done
+  for seed in 10124 30395 42229 43028 44096 47011; do check jepsen/simulate --seed $seed; done
 }
 
 release_torture() {
