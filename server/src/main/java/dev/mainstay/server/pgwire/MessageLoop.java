@@ -150,7 +150,12 @@ final class MessageLoop {
             return in.readMessage();
         }
         session.awaitClient();
-        out.flushNotices();
+        if (isReady && failover != null) {
+            // `ready` may have kept an answer back for messages that get none, such as CopyDone.
+            out.flush();
+        } else {
+            out.flushNotices();
+        }
         socket.applyKeepalives(session.settings());
         socket.setTimeout((int) idleTimeoutMillis());
         boolean isBetweenMessages = !in.hasMore();

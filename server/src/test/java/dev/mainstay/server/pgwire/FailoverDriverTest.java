@@ -138,6 +138,20 @@ class FailoverDriverTest {
         }
     }
 
+    /// The rest of the COPY's data follows the error, and calls for no answer.
+    @ParameterizedTest
+    @ValueSource(ints = {1, 100_000})
+    void aCopyWithABadRow_reportsItsError(int rows) throws SQLException {
+        try (var on = connect(proxy.address(), "&socketTimeout=20")) {
+            on.setAutoCommit(false);
+            var copy = on.unwrap(PGConnection.class).getCopyAPI();
+            var data = new StringReader("bad\n".repeat(rows));
+            assertFails("22P02", () -> copy.copyIn("COPY t (n) FROM STDIN", data));
+            on.rollback();
+            assertThat(answer(on, "SELECT count(*) FROM t")).isEqualTo("1");
+        }
+    }
+
     /// An answer that the node sent earlier could be lost, and would be in no receipt.
     @Test
     void aRequestWhoseAnswerIsReadLater_isSentWithTheNextRequest() throws SQLException {
