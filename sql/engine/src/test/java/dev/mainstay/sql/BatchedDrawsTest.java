@@ -136,6 +136,26 @@ class BatchedDrawsTest {
         assertThat(run(upsert)).isEqualTo("1000");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "(json_populate_record(null::pair, json_build_object('a', v))).a",
+                "(select a[1] from json_to_record(json_build_object('a', array[v])) r (a next[]))",
+                "(to_json(source) ->> 'm')::int"
+            })
+    void anUpsert_showsEarlierRowsToUserCodeThatABuiltInFunctionCalls(String value) {
+        // The sleep ends the dry run, which would make reading ahead needless.
+        run(
+                "create function seen() returns bigint language sql as 'select pg_sleep(0); select"
+                    + " count(*) from t'");
+        run("create domain next as int check (value = seen() + 1); create type pair as (a next)");
+        run("create type mood as enum ('ok'); alter table source add m mood default 'ok'");
+        run("create function f(mood) returns json language sql as 'select to_json(seen() + 1)'");
+        run("create cast (mood as json) with function f");
+        run("insert into t select v, " + value + " from source where v < 9 on conflict do nothing");
+        assertThat(run("select count(*) from t where id = v")).isEqualTo("8");
+    }
+
     @Test
     void anUpsert_takesTurnsWithAnotherInsertOfTheStatement() {
         run("create table child (id int default nextval('t_id_seq'), parent int)");

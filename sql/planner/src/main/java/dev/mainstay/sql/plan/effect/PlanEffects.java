@@ -18,6 +18,7 @@ import dev.mainstay.sql.query.QueryTree;
 import dev.mainstay.sql.query.RangeEntry;
 import dev.mainstay.sql.type.Oids;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -103,7 +104,9 @@ public final class PlanEffects {
             }
             case Plan.SeqScan _, Plan.IndexScan _ -> found.add(Effect.READ);
             case Plan.CteScan _, Plan.WorkTableScan _ -> found.add(Effect.SUBQUERY);
-            case Plan.Result _, Plan.ValuesScan _, Plan.FunctionScan _ -> {}
+            case Plan.FunctionScan scan ->
+                    scan.calls().forEach(call -> addConversions(call, scan.types()));
+            case Plan.Result _, Plan.ValuesScan _ -> {}
             case Plan.Project _, Plan.ProjectSet _, Plan.Filter _, Plan.OneTimeFilter _ -> {}
             case Plan.NestedLoop _, Plan.HashJoin _, Plan.MergeJoin _ -> {}
             case Plan.Sort _, Plan.Limit _, Plan.Unique _, Plan.Aggregate _, Plan.WindowAgg _ -> {}
@@ -139,6 +142,7 @@ public final class PlanEffects {
             return;
         }
         addType(node.type());
+        addConversions(node, List.of());
         switch (node) {
             case Expr.FunctionCall call ->
                     addFunction(
@@ -187,6 +191,42 @@ public final class PlanEffects {
             addIf(type.name().startsWith("reg") || type.name().startsWith("_reg"), Effect.LOOKUP);
             addIf(SEARCH_TYPES.contains(oid), Effect.LEAK);
         }
+    }
+
+    /// A stable built-in function may run a user's code: `json_populate_record` checks the domains
+    /// in its result, and `to_json` calls the casts of its argument.
+    ///
+    /// @param columns the types of the result's columns, for a call in FROM
+    private void addConversions(Expr node, List<Integer> columns) {
+        if (!(node instanceof Expr.FunctionCall call)) {
+            return;
+        }
+        var builtIn = BuiltInProcedures.of(call.function());
+        if (builtIn != null && builtIn.volatility() == Volatility.STABLE) {
+            addIf(
+                    hasUserCode(call.type())
+                            || columns.stream().anyMatch(this::hasUserCode)
+                            || call.arguments().stream()
+                                    .anyMatch(argument -> hasUserCode(argument.type())),
+                    Effect.ORDERED);
+        }
+    }
+
+    /// Returns whether a type or one of its parts has a domain's check or a cast to json.
+    private boolean hasUserCode(int oid) {
+        var type = CatalogKeys.isUserDefined(oid) ? catalog.type(oid) : null;
+        if (type == null) {
+            return false;
+        }
+        var own = type.isArray() ? null : catalog.userType(oid);
+        var row = catalog.relationOfType(oid);
+        return UserCast.find(catalog, oid, Oids.JSON) != null
+                || hasUserCode(type.element())
+                || (own != null && (!own.checks().isEmpty() || hasUserCode(own.base())))
+                || (row != null
+                        && row.columns().stream()
+                                .anyMatch(column ->
+                                        !column.isDropped() && hasUserCode(column.type())));
     }
 
     /// A built-in operator reads nothing stored, but a user's operator may call any function.
