@@ -80,12 +80,15 @@ class CandidacyTest {
                             return options;
                         })) {
             var log =
-                    stuck.under(() -> {
-                        group.startAll();
-                        group.node(0).campaign();
-                        Await.until("elected", () -> group.node(0).log().status().isLeader());
-                        return group.node(0).log();
-                    });
+                    stuck.under(
+                            3,
+                            () -> {
+                                group.startAll();
+                                group.node(0).campaign();
+                                Await.until(
+                                        "elected", () -> group.node(0).log().status().isLeader());
+                                return group.node(0).log();
+                            });
             try {
                 Await.until(
                         "a long stall",

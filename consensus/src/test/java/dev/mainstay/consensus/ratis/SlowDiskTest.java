@@ -32,10 +32,12 @@ class SlowDiskTest {
         group.node(0).start();
         group.node(1).start();
         group.elect();
-        return disk.under(() -> {
-            group.node(2).start();
-            return group;
-        });
+        return disk.under(
+                1,
+                () -> {
+                    group.node(2).start();
+                    return group;
+                });
     }
 
     /// Commits some entries one by one, and returns how many the leader has not sent to the slowest

@@ -109,10 +109,12 @@ final class SlowFollower implements AutoCloseable {
                             return options.electionTimeout(electionTimeout);
                         });
         running =
-                disk.under(() -> {
-                    group.node(0).start();
-                    return Objects.requireNonNull(group.node(0).log().current());
-                });
+                disk.under(
+                        1,
+                        () -> {
+                            group.node(0).start();
+                            return Objects.requireNonNull(group.node(0).log().current());
+                        });
     }
 
     void diskIsReady() {
