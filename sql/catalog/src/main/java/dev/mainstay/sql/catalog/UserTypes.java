@@ -321,7 +321,7 @@ final class UserTypes {
 
     private PgType domain(UserType type) {
         var base = get(type.base());
-        var codec = new DomainCodec(type.oid(), base.codec(), type.baseTypmod());
+        var codec = new DomainCodec(type.oid(), base, type.baseTypmod());
         return userType(type, base.length(), base.category(), base.delimiter(), codec);
     }
 

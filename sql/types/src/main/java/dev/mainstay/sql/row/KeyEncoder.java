@@ -90,12 +90,10 @@ public interface KeyEncoder {
         return scalar(type.oid());
     }
 
-    /// Returns a domain's base type if that is built in, with the codec that the domain has for it.
     private static @Nullable PgType base(PgType domain) {
-        var base = Types.of(domain.base());
-        return base != null && domain.codec() instanceof DomainCodec codec
-                ? base.withCodec(codec.base())
-                : base;
+        return domain.codec() instanceof DomainCodec codec
+                ? codec.baseType()
+                : Types.of(domain.base());
     }
 
     private static boolean isRow(PgType type) {
