@@ -147,7 +147,7 @@ class BatchedDrawsTest {
         // The sleep ends the dry run, which would make reading ahead needless.
         run(
                 "create function seen() returns bigint language sql as 'select pg_sleep(0); select"
-                    + " count(*) from t'");
+                        + " count(*) from t'");
         run("create domain next as int check (value = seen() + 1); create type pair as (a next)");
         run("create type mood as enum ('ok'); alter table source add m mood default 'ok'");
         run("create function f(mood) returns json language sql as 'select to_json(seen() + 1)'");
