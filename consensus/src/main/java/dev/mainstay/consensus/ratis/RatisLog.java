@@ -365,8 +365,7 @@ public final class RatisLog implements ReplicatedLog {
 
     @Override
     public Membership membership() {
-        var server = lifecycle.current();
-        return server == null ? Membership.NONE : server.membership();
+        return lifecycle.membership();
     }
 
     /// Returns `member`'s match index, or [LogIndex#NONE] if this member does not lead or does not

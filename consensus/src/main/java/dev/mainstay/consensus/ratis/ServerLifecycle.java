@@ -3,6 +3,7 @@ package dev.mainstay.consensus.ratis;
 import dev.mainstay.consensus.CannotStartException;
 import dev.mainstay.consensus.LogOperationException;
 import dev.mainstay.consensus.LogOperationException.Kind;
+import dev.mainstay.consensus.Membership;
 import java.io.IOException;
 import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,9 @@ final class ServerLifecycle {
     /// Null before the first start, during a restart and after the close. Written under the monitor
     /// of this object, which is held while a server starts or closes.
     private volatile @Nullable RatisServer current;
+
+    /// The members as of the last restart. Written by the thread that restarts the server.
+    private volatile Membership lastMembers = Membership.NONE;
 
     /// Written by the thread that closes the log.
     private volatile boolean isClosing;
@@ -43,6 +47,7 @@ final class ServerLifecycle {
             return;
         }
         LOG.warn("restarting Raft on this node: {}", why);
+        lastMembers = server.membership();
         current = null;
         server.close();
         try {
@@ -61,6 +66,12 @@ final class ServerLifecycle {
 
     @Nullable RatisServer current() {
         return current;
+    }
+
+    /// Returns the members, which a restart does not change.
+    Membership membership() {
+        var server = current;
+        return server == null ? lastMembers : server.membership();
     }
 
     /// Like [#current], but first waits for a start or close in progress.

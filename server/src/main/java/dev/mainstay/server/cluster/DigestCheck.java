@@ -4,6 +4,7 @@ import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.sql.service.Cluster.MemberDigest;
+import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.command.Command.PutSetting;
 import dev.mainstay.statemachine.feed.Feed;
 import dev.mainstay.support.Deadline;
@@ -46,6 +47,11 @@ public final class DigestCheck implements Feed.Listener {
     private final Object lock = new Object();
     private long newest;
 
+    /// The store whose digests are being recorded, and the highest index of any store before it.
+    private @Nullable Store recorded;
+
+    private long replacedUpTo;
+
     // The upkeep thread only.
     private long answered;
     private long askedNanos = System.nanoTime();
@@ -65,15 +71,34 @@ public final class DigestCheck implements Feed.Listener {
 
     @Override
     public void published(long newestRevision) {
-        var digest = gateway.store().digest();
+        var store = gateway.store();
+        var digest = store.digest();
         if (digest.index() < 0) {
             return; // a new member, before its first entry
         }
         synchronized (lock) {
+            noteStore(store);
             int slot = (int) (digest.index() % KEPT);
             indexes[slot] = digest.index();
             digests[slot] = digest.state();
             newest = digest.index();
+        }
+    }
+
+    /// The caller holds `lock`.
+    private void noteStore(Store store) {
+        if (!store.equals(recorded)) {
+            recorded = store;
+            replacedUpTo = Math.max(replacedUpTo, newest);
+        }
+    }
+
+    /// Returns whether this member's digest at an index may be that of a state which a checkpoint
+    /// has replaced since. Such a digest says nothing about the present state.
+    private boolean isOfReplacedState(long index) {
+        synchronized (lock) {
+            noteStore(gateway.store());
+            return index <= replacedUpTo;
         }
     }
 
@@ -105,7 +130,7 @@ public final class DigestCheck implements Feed.Listener {
         if (Boolean.TRUE.equals(own)) {
             gateway.setDiverged(false);
             hasDiffered = false;
-        } else if (Boolean.FALSE.equals(own)) {
+        } else if (Boolean.FALSE.equals(own) && !isOfReplacedState(checkIndex)) {
             gateway.setDiverged(true);
             hasDiffered = true;
             knownUpTo = newest();

@@ -43,6 +43,7 @@ import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.support.Await;
+import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -55,7 +56,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
@@ -198,15 +202,7 @@ class SqlReplicationTest {
         for (var member : members.running()) {
             comparisons.add(new DigestCheck(member.gateway(), member.log()::replaceState));
         }
-        var at = wrong.store().position();
-        var stray = new PutSetting(new TxnId(7, 7), at.revision(), "stray", new byte[] {1}, null);
-        wrong.store()
-                .apply(
-                        at.index() + 1,
-                        at.term(),
-                        at.micros(),
-                        List.of(ByteBuffer.wrap(CommandCodec.encode(stray))),
-                        _ -> false);
+        addStraySetting(wrong);
 
         var seen = new HashSet<Boolean>();
         Await.until(
@@ -222,6 +218,64 @@ class SqlReplicationTest {
                             && members.running().stream().noneMatch(m -> m.gateway().isDiverged())
                             && wrong.store().openReadView().setting("stray") == null;
                 });
+    }
+
+    private static void addStraySetting(LiveMember member) {
+        var at = member.store().position();
+        var stray = new PutSetting(new TxnId(7, 7), at.revision(), "stray", new byte[] {1}, null);
+        var commands = List.of(ByteBuffer.wrap(CommandCodec.encode(stray)));
+        member.store().apply(at.index() + 1, at.term(), at.micros(), commands, _ -> false);
+    }
+
+    /// Waits until a member has applied the commands that it has proposed so far.
+    private static void awaitOwnCommands(LiveMember member) {
+        var gateway = member.gateway();
+        var mark = new PutSetting(gateway.newId(), gateway.since(), "mark", new byte[1], null);
+        var done = new CompletableFuture<Object>();
+        gateway.write(mark, Deadline.in(Client.PATIENCE), done::complete);
+        done.join();
+    }
+
+    @Test
+    void aMemberWhoseStateIsReplaced_knowsTheMembers_andIsNotJudgedByItsOldState()
+            throws Exception {
+        var leader = members.awaitLeader();
+        var wrong = members.followersOf(leader).getFirst();
+        var other = members.followersOf(leader).getLast();
+        var alarms = new AtomicInteger();
+        var checks = new HashMap<LiveMember, DigestCheck>();
+        for (var member : members.running()) {
+            checks.put(member, new DigestCheck(member.gateway(), alarms::incrementAndGet));
+        }
+        Consumer<LiveMember> upkeep =
+                member -> {
+                    awaitOwnCommands(member);
+                    Objects.requireNonNull(checks.get(member)).runUpkeep();
+                    awaitOwnCommands(member);
+                };
+        addStraySetting(wrong);
+        List.of(leader, leader, leader).forEach(SqlReplicationTest::awaitOwnCommands);
+        var _ = Objects.requireNonNull(checks.get(leader)).checkNow(Duration.ZERO);
+        awaitOwnCommands(leader);
+        List.of(wrong, other, leader).forEach(upkeep);
+
+        var old = wrong.gateway().store();
+        var voters = new HashSet<Integer>();
+        Await.until(
+                "the state is replaced",
+                () -> {
+                    voters.add(wrong.log().membership().voters().size());
+                    if (!wrong.gateway().store().equals(old)) {
+                        return true;
+                    }
+                    wrong.log().replaceState();
+                    return false;
+                });
+        members.settle();
+        upkeep.accept(wrong);
+
+        assertThat(alarms).hasValue(0);
+        assertThat(voters).containsExactly(3);
     }
 
     /// The member also refuses them if its queries were paused before.
