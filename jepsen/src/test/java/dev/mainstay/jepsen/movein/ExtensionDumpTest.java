@@ -79,6 +79,8 @@ class ExtensionDumpTest {
             psql(source, "create database back;" + keys + SCHEMA + ENCRYPT);
 
             psql(target, dump(source));
+            // Mainstay reads a session key with a cipher of its own, but refuses to write one.
+            psql(target, "update message set options = replace(options, 's2k-cipher', 'cipher')");
             psql(target, ENCRYPT);
             // Version 1.1 of earthdistance finds its own objects only on the search path.
             psql(back, dump(target).replace("'search_path', ''", "'search_path', 'public'"));
