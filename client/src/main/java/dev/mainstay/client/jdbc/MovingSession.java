@@ -52,7 +52,7 @@ final class MovingSession {
     private boolean isOnFollower;
     private boolean hasUnflushed;
 
-    /// The node's last words may still be readable then.
+    /// After a failed write, the node's last messages may still be readable.
     private boolean hasWriteFailed;
 
     /// Whether the last replay has run out of time.
