@@ -1,5 +1,7 @@
 package dev.mainstay.statemachine;
 
+import dev.mainstay.statemachine.apply.IntentSchedule;
+
 /// Something that a node of an older build would refuse or misread, with the format that introduces
 /// it. A feature may be used once the group's format has reached that number: see
 /// `ReplicatedStore.allows`. The number of a released feature never changes.
@@ -21,7 +23,10 @@ public enum Feature {
 
     NEW_EXTENSIONS(5, "the extensions cube, earthdistance and tablefunc"),
     /// Two requests of the lock stream. Without them, a follower's commit keeps its rows.
-    ROUTED_EARLY_RELEASE(5, "early lock release on a follower");
+    ROUTED_EARLY_RELEASE(5, "early lock release on a follower"),
+
+    /// Release 0.4 would postpone all but the first of these commands.
+    SHARED_INTENT_ENTRIES(IntentSchedule.SHARING_FORMAT, "several large transactions in one entry");
 
     /// The newest format that this build reads. A new feature takes this number until a build with
     /// it is released; the first feature after a release raises it.

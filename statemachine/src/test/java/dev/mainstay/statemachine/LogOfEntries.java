@@ -6,6 +6,7 @@ import dev.mainstay.statemachine.command.CommandResult;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -35,6 +36,17 @@ final class LogOfEntries {
         }
     }
 
+    /// Returns a log in which many commands of large transactions share each entry.
+    static LogOfEntries ofCrowdedIntents(long seed, int length) {
+        var log = new LogOfEntries(3);
+        log.commands.crowdsIntents = true;
+        var choices = Choices.random(new SplittableRandom(seed));
+        while (log.size() < length) {
+            log.append(Collections.nCopies(1 + choices.upTo(16), choices));
+        }
+        return log;
+    }
+
     /// One more entry; each of its commands follows from its author's choices.
     void append(List<Choices> authors) {
         var entry = new ArrayList<ByteBuffer>();
@@ -50,8 +62,14 @@ final class LogOfEntries {
             }
             entry.add(ByteBuffer.wrap(bytes).asReadOnlyBuffer());
         }
-        last.forEach((i, command) ->
-                expected.put(i, model.apply(command, entry.get(i).remaining(), TestGroup.TERM)));
+        var order = new ArrayList<>(last.entrySet());
+        order.sort(
+                Comparator.comparing(one ->
+                        model.sharesEntries && one.getValue() instanceof Command.CommitIntents));
+        for (var one : order) {
+            int bytes = entry.get(one.getKey()).remaining();
+            expected.put(one.getKey(), model.apply(one.getValue(), bytes, TestGroup.TERM));
+        }
         model.endEntry();
         entries.add(entry);
         results.add(List.copyOf(expected.values()));

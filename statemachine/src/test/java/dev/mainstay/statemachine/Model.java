@@ -1,5 +1,6 @@
 package dev.mainstay.statemachine;
 
+import dev.mainstay.statemachine.apply.GroupFormat;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.Command.Commit;
 import dev.mainstay.statemachine.command.Command.CommitIntents;
@@ -68,6 +69,9 @@ final class Model {
     private int incarnations;
     private boolean isEntryFull;
 
+    /// Whether the group had format 5 when the entry began.
+    boolean sharesEntries;
+
     Model() {
         states.add(new TreeMap<>());
         states.add(new TreeMap<>());
@@ -94,6 +98,8 @@ final class Model {
     void endEntry() {
         loadedInEntry.clear();
         isEntryFull = false;
+        sharesEntries = GroupFormat.parse(settings.get(GroupFormat.SETTING)) >= 5;
+        large.endEntry();
         outcomes.keySet().forEach(id -> ages.putIfAbsent(id, revision()));
     }
 
@@ -106,7 +112,7 @@ final class Model {
         if (known != null) {
             return new CommandResult(id, known, true, List.of());
         }
-        if (isEntryFull) {
+        if (sharesEntries ? large.dependsOnEntry(command) : isEntryFull) {
             return new CommandResult(id, new Verdict.Postponed(revision()), false, List.of());
         }
         var answers = new ArrayList<KvAnswer>();

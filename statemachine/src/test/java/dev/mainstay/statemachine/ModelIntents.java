@@ -31,6 +31,12 @@ final class ModelIntents {
 
     private final List<Unfolded> unfolded = new ArrayList<>();
 
+    /// How many commits have followed another large commit of their entry.
+    int commitsAfterOthers;
+
+    private final List<Long> stagedInEntry = new ArrayList<>();
+    private final List<Key> committedInEntry = new ArrayList<>();
+
     private record Unfolded(long txn, long revision, int keys) {}
 
     ModelIntents(Model model) {
@@ -42,6 +48,29 @@ final class ModelIntents {
         return command instanceof StageIntents
                 || command instanceof CommitIntents
                 || command instanceof FoldIntents;
+    }
+
+    /// Returns whether a command must wait for the next entry, from format 5 on.
+    boolean dependsOnEntry(Command command) {
+        return switch (command) {
+            case StageIntents part -> stagedInEntry.contains(part.txn());
+            case CommitIntents last ->
+                    stagedInEntry.contains(last.txn())
+                            || committedInEntry.stream()
+                                    .anyMatch(key -> touches(last.commit(), key));
+            default -> false;
+        };
+    }
+
+    private static boolean touches(Command.Commit commit, Key key) {
+        return commit.writes().stream().map(Write::key).anyMatch(key::equals)
+                || commit.expects().stream().map(Expect::key).anyMatch(key::equals)
+                || commit.ranges().stream().anyMatch(range -> range.contains(key));
+    }
+
+    void endEntry() {
+        stagedInEntry.clear();
+        committedInEntry.clear();
     }
 
     List<Intent> intents(long txn) {
@@ -76,6 +105,7 @@ final class ModelIntents {
             return conflict;
         }
         staged.computeIfAbsent(txn, _ -> new ArrayList<>()).add(part.intents());
+        stagedInEntry.add(txn);
         return model.done();
     }
 
@@ -110,6 +140,8 @@ final class ModelIntents {
             changed(write.key(), !isPut);
             abort(write.key(), intent -> intent.write() != null);
         }
+        commitsAfterOthers += committedInEntry.isEmpty() ? 0 : 1;
+        committedInEntry.addAll(keys);
         model.write(writes);
         // The feed does not show intents.
         model.changes.clear();

@@ -67,6 +67,19 @@ class ModelTest {
     }
 
     @Example
+    void largeTransactionsThatShareEntries_doWhatTheModelDoes()
+            throws IOException, CompactedException {
+        for (int seed = 0; seed < 6; seed++) {
+            try (var scratch = new Scratch()) {
+                var log = LogOfEntries.ofCrowdedIntents(seed, 300);
+                var medium = seed == 0 ? Medium.rocks(scratch.path()) : Medium.memory();
+                new ModelRun(log, medium, scratch.path(), 20_000).take(List.of());
+                assertThat(log.model.large.commitsAfterOthers).isGreaterThan(5);
+            }
+        }
+    }
+
+    @Example
     void aKeyThatOnlyTheStoreHas_isFound() throws IOException {
         var log = new LogOfEntries(1, 20, SMALL);
         assertThat(log.model.states.getLast()).isNotEmpty();

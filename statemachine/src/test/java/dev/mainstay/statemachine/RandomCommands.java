@@ -1,5 +1,6 @@
 package dev.mainstay.statemachine;
 
+import dev.mainstay.statemachine.apply.GroupFormat;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.Command.Commit;
 import dev.mainstay.statemachine.command.Command.Compact;
@@ -45,6 +46,9 @@ final class RandomCommands {
     private final List<Command> sent = new ArrayList<>();
     private long revision = 1;
 
+    /// Whether all commands work on the keys of [RandomIntents], as soon as entries can be shared.
+    boolean crowdsIntents;
+
     /// @param settingBytes the size of settings; large ones advance the LSN quickly
     RandomCommands(int settingBytes) {
         this.settingBytes = settingBytes;
@@ -70,7 +74,7 @@ final class RandomCommands {
 
     private Command fresh(TxnId id, Model model) {
         long since = Math.max(1, revision - choices.upTo(4));
-        return switch (choices.upTo(34)) {
+        return switch (crowdsIntents && model.sharesEntries ? 22 : choices.upTo(34)) {
             case 0 -> new GrantLease(id, since, lease(), 1 + choices.upTo(100));
             case 1 -> new RevokeLease(id, since, lease());
             case 2 -> new ExpireLease(id, since, TestGroup.TERM - choices.upTo(2), lease());
@@ -87,7 +91,14 @@ final class RandomCommands {
             case 6, 7, 8, 9 -> commit(id, since);
             case 20, 21 -> ingest(id, since);
             case 22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 32, 33 ->
-                    new RandomIntents(model, choices).next(id, since);
+                    new RandomIntents(model, choices, crowdsIntents).next(id, since);
+            case 19 ->
+                    new PutSetting(
+                            id,
+                            since,
+                            GroupFormat.SETTING,
+                            TestGroup.bytes(choices.upTo(4) == 0 ? "4" : "5"),
+                            null);
             default ->
                     new KvTxn(
                             id,

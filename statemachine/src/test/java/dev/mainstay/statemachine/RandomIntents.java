@@ -29,8 +29,11 @@ final class RandomIntents {
 
     private final Model model;
     private final Choices choices;
+    private final boolean isCrowded;
 
-    RandomIntents(Model model, Choices choices) {
+    /// @param isCrowded whether many small transactions should be open at a time
+    RandomIntents(Model model, Choices choices, boolean isCrowded) {
+        this.isCrowded = isCrowded;
         this.model = model;
         this.choices = choices;
     }
@@ -42,6 +45,9 @@ final class RandomIntents {
                 open.isEmpty() || choices.upTo(kind < 4 ? 3 : 20) == 0
                         ? choices.upTo(8)
                         : open.get(choices.upTo(open.size()));
+        if (isCrowded && kind < 3) {
+            txn = choices.upTo(40);
+        }
         int parts = choices.upTo(20) == 1 ? choices.upTo(3) : model.large.parts(txn);
         return switch (kind) {
             case 0, 1, 2, 3 -> new StageIntents(id, since, txn, parts, intents(txn));
@@ -64,10 +70,13 @@ final class RandomIntents {
 
     private List<Intent> intents(long txn) {
         var earlier = model.large.intents(txn);
-        int at = earlier.isEmpty() ? choices.upTo(6) : KEYS.indexOf(earlier.getLast().key()) + 1;
+        int at =
+                earlier.isEmpty()
+                        ? choices.upTo(isCrowded ? 12 : 6)
+                        : KEYS.indexOf(earlier.getLast().key()) + 1;
         at = Math.min(at, KEYS.size() - 1);
         var intents = new ArrayList<Intent>();
-        for (int left = 1 + choices.upTo(4); left > 0 && at < KEYS.size(); left--) {
+        for (int left = 1 + choices.upTo(isCrowded ? 2 : 4); left > 0 && at < KEYS.size(); left--) {
             var key = KEYS.get(at);
             var write = choices.upTo(5) == 4 ? null : write(key);
             intents.add(new Intent(key, write, choices.upTo(3) == 2 ? expect(key) : null));

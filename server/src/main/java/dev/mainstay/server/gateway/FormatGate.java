@@ -1,9 +1,12 @@
 package dev.mainstay.server.gateway;
 
+import static dev.mainstay.statemachine.apply.GroupFormat.parse;
+
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.Store;
+import dev.mainstay.statemachine.apply.GroupFormat;
 import dev.mainstay.statemachine.command.Command.NodeStart;
 import dev.mainstay.statemachine.command.Command.PutSetting;
 import dev.mainstay.statemachine.command.CommandCodec;
@@ -35,7 +38,7 @@ public final class FormatGate {
     /// The oldest format in which this build writes. It reads all formats.
     public static final int OLDEST_FORMAT = 4;
 
-    public static final String GROUP = "format";
+    public static final String GROUP = GroupFormat.SETTING;
     public static final String MEMBER = "format.member.";
 
     /// The format with which the cluster was founded. Releases before format 4 did not write it.
@@ -196,12 +199,6 @@ public final class FormatGate {
         try (var view = store.openReadView()) {
             return view.setting(name);
         }
-    }
-
-    private static int parse(byte @Nullable [] value) {
-        return value == null
-                ? 1
-                : Integer.parseInt(new String(value, StandardCharsets.US_ASCII).split(" ", 2)[0]);
     }
 
     private void write(String name, String value, byte @Nullable [] expected) {

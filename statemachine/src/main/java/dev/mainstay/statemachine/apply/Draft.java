@@ -56,7 +56,10 @@ final class Draft implements KvSpace {
 
     private boolean changesDefinitions;
     private boolean isOnlyCommand;
-    private boolean commitsIntents;
+
+    /// The revision of the entry's last transaction with intents, or 0.
+    private long intentsRevision;
+
     private long revision;
     private long lsn;
 
@@ -140,15 +143,15 @@ final class Draft implements KvSpace {
         return intents;
     }
 
-    /// Makes the intents part of the current transaction, which must be the entry's last.
+    /// Makes the intents part of the current transaction.
     void commitIntents(IntentSet set) {
-        intents.commit(set, revision + 1);
-        commitsIntents = true;
+        intentsRevision = revision + 1;
+        intents.commit(set, intentsRevision);
         changesDefinitions = true;
     }
 
     boolean commitsIntents() {
-        return commitsIntents;
+        return intentsRevision != 0;
     }
 
     @Override
@@ -354,7 +357,8 @@ final class Draft implements KvSpace {
 
     /// Ends the current transaction, which gets a new revision if it changed a key.
     Verdict finishTransaction(TxnId id, boolean branch) {
-        if (changes.isEmpty() && !commitsIntents) {
+        boolean hasIntents = intentsRevision > revision;
+        if (changes.isEmpty() && !hasIntents) {
             return new Verdict.Done(revision, branch);
         }
         revision++;
@@ -367,7 +371,7 @@ final class Draft implements KvSpace {
                 archiveVersion(change.key(), old, change.now() == null);
             }
         }
-        if (commitsIntents) {
+        if (hasIntents) {
             touched.add(KeyChange.INTENTS);
         }
         rows.add(revision, lsn, new ChangeRows.Id(id.high(), id.low()), touched);

@@ -1,5 +1,6 @@
 package dev.mainstay.statemachine.apply;
 
+import dev.mainstay.statemachine.command.Command.Commit;
 import dev.mainstay.statemachine.command.Verdict.Conflict;
 import dev.mainstay.statemachine.mvcc.ChangeRows.KeyChange;
 import dev.mainstay.statemachine.mvcc.Hash64;
@@ -22,14 +23,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The part of a [Draft] that holds the intents of large transactions. Apply thread only.
 ///
-/// It reads only stored rows, and not what its entry has put into the batch. That is enough because
-/// an entry stages, commits or folds at most once, in its last command.
+/// It reads stored rows and the parts that its entry has staged, but nothing else of the batch.
+/// [IntentSchedule] postpones the commands for which that is not enough.
 final class IntentDrafts {
     /// The old and new records that one entry may move by folding. The first key always fits.
     private static final long FOLDED_BYTES_MAX = 8 << 20;
@@ -49,6 +51,11 @@ final class IntentDrafts {
 
     /// The intents that this entry has folded early, as they will be stored.
     private final Map<Key, StoredIntent> foldedEarly = new LinkedHashMap<>();
+
+    /// The parts that this entry has staged, by transaction.
+    private final Map<Long, SequencedMap<Key, StoredIntent>> staged = new TreeMap<>();
+
+    private final List<IntentSet> newlyCommitted = new ArrayList<>();
 
     private long foldedBytes;
 
@@ -70,6 +77,25 @@ final class IntentDrafts {
 
     boolean writes(IntentSet set, Key key) {
         return IntentRows.WRITES.find(stored, set, key) != null;
+    }
+
+    /// Returns whether this entry has staged a part of the transaction.
+    boolean hasStaged(long txn) {
+        return staged.containsKey(txn);
+    }
+
+    /// Returns whether a commit writes, expects or has read a key of the intents that this entry
+    /// has committed.
+    boolean touchesNewlyCommitted(Commit commit) {
+        for (var set : newlyCommitted) {
+            if (commit.writes().stream().anyMatch(write -> writes(set, write.key()))
+                    || commit.expects().stream().anyMatch(expect -> writes(set, expect.key()))
+                    || commit.ranges().stream()
+                            .anyMatch(range -> has(IntentRows.WRITES, set, range))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /// Returns the committed transaction with the lowest revision, or null if all is folded.
@@ -95,6 +121,7 @@ final class IntentDrafts {
             sum += intent.isUnfolded() ? IntentRows.hash(row, value) : 0;
             noteClashes(txn, entry.getKey(), intent, victims);
         }
+        staged.put(txn, part);
         var last = part.lastEntry().getKey();
         put(earlier.withPart(last).withSum(sum).withVictims(List.copyOf(victims)));
     }
@@ -123,6 +150,10 @@ final class IntentDrafts {
     }
 
     private @Nullable StoredIntent intent(IntentSet set, Key key) {
+        var part = staged.get(set.txn());
+        if (part != null && key.compareTo(part.firstEntry().getKey()) >= 0) {
+            return part.get(key);
+        }
         var write = IntentRows.WRITES.find(stored, set, key);
         return write != null ? write : IntentRows.GUARDS.find(stored, set, key);
     }
@@ -156,9 +187,15 @@ final class IntentDrafts {
     }
 
     private boolean has(IntentSet set, KeyRange range) {
-        try (var writes = IntentRows.WRITES.scan(stored, set, range, false);
-                var guards = IntentRows.GUARDS.scan(stored, set, range, false)) {
-            return writes.next() || guards.next();
+        return has(IntentRows.WRITES, set, range) || has(IntentRows.GUARDS, set, range);
+    }
+
+    private boolean has(IntentRows kind, IntentSet set, KeyRange range) {
+        if (set.within(range).isEmpty()) {
+            return false;
+        }
+        try (var rows = kind.scan(stored, set, range, false)) {
+            return rows.next();
         }
     }
 
@@ -178,6 +215,7 @@ final class IntentDrafts {
         IntentRows.GUARDS.deleteBelow(set, set.to(), batch);
         remove(set.txn());
         put(set.committedAt(revision));
+        newlyCommitted.add(set);
         recent = with(recent, revision);
     }
 

@@ -130,8 +130,8 @@ public final class Transition {
         var results = new CommandResult[commands.size()];
         var waiters = new Waiters(isAwaited, AnswerBudget.ofEntry());
 
-        boolean hasMovedIntents = false;
-        for (int i : Arrays.copyOf(order(entry), Math.min(entry.size(), header.commandsMax))) {
+        var schedule = new IntentSchedule(entry, stored);
+        for (int i : Arrays.copyOf(schedule.order(), Math.min(entry.size(), header.commandsMax))) {
             var decoded = entry.get(i);
             // Parts advance the LSN only at their commit. Otherwise they could evict the changes
             // that the commit is validated against.
@@ -140,8 +140,13 @@ public final class Transition {
             // Nobody reads loaded rows, so they must not evict those changes either.
             bytes -= decoded instanceof Ingest ingest ? ingest.rows().bytes() : 0;
             draft.beginCommand(bytes, entry.size() == 1);
-            results[i] = decide(decoded, header.term, draft, waiters, hasMovedIntents);
-            hasMovedIntents |= movesIntents(decoded);
+            results[i] =
+                    decide(
+                            decoded,
+                            header.term,
+                            draft,
+                            waiters,
+                            !schedule.admits(decoded, intents));
             draft.endCommand();
         }
         outcomes.finish(draft.revision(), header.index, batch);
@@ -165,32 +170,6 @@ public final class Transition {
                 clock.write(revision > before.revision(), batch);
             }
         }
-    }
-
-    /// Returns the indexes of the commands in the order of execution: that of the entry, except
-    /// that commands that [move intents][#movesIntents] come last.
-    private static int[] order(List<Command> entry) {
-        var order = new int[entry.size()];
-        int count = 0;
-        for (int i = 0; i < order.length; i++) {
-            if (!movesIntents(entry.get(i))) {
-                order[count++] = i;
-            }
-        }
-        for (int i = 0; count < order.length; i++) {
-            if (movesIntents(entry.get(i))) {
-                order[count++] = i;
-            }
-        }
-        return order;
-    }
-
-    /// Returns whether a command stages, commits or folds intents. An entry executes only one such
-    /// command. That bounds its duration, and no command has to see intents of its own entry.
-    private static boolean movesIntents(Command command) {
-        return command instanceof StageIntents
-                || command instanceof CommitIntents
-                || command instanceof FoldIntents;
     }
 
     private static List<Command> decode(List<ByteBuffer> commands) {
@@ -240,9 +219,9 @@ public final class Transition {
     /// on the order of the checks: a retry older than the outcome floor must not pass for a first
     /// attempt just because some member has deleted its verdict.
     ///
-    /// @param isFull whether the entry can execute no further command
+    /// @param mustWait whether this entry cannot execute the command
     private CommandResult decide(
-            Command command, long term, Draft draft, Waiters waiters, boolean isFull) {
+            Command command, long term, Draft draft, Waiters waiters, boolean mustWait) {
         var id = command.id();
         // An id with a future `since` could stay valid after some members have deleted its outcome.
         if (command.since() < draft.outcomeFloor() || command.since() > draft.revision()) {
@@ -258,7 +237,9 @@ public final class Transition {
         var verdict =
                 command instanceof KvTxn txn && waiters.isAwaited.test(id)
                         ? run(txn, draft, waiters.room.forCommand(), answers)
-                        : isFull ? new Postponed(draft.revision()) : execute(command, term, draft);
+                        : mustWait
+                                ? new Postponed(draft.revision())
+                                : execute(command, term, draft);
         var encoded = VerdictCodec.encode(verdict);
         draft.addVerdict(id, encoded);
         if (!(verdict instanceof Postponed)) {

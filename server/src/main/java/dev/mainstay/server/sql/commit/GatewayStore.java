@@ -67,7 +67,12 @@ public final class GatewayStore implements ReplicatedStore {
         recovery = new LockRecovery(gateway, link, this::hasLeader);
         lockSupport = new GatewayLockSupport(gateway, formats, waits);
         pacing = new BulkPacing(gateway, link, timeout);
-        intents = new IntentCommands(gateway, pacing::await, timeout);
+        intents =
+                new IntentCommands(
+                        gateway,
+                        pacing::await,
+                        () -> formats.allows(Feature.SHARED_INTENT_ENTRIES),
+                        timeout);
         commits = new CommitSender(gateway, formats, waits, pacing, asyncCommits);
         link.attach(recovery::nodeStatus);
     }

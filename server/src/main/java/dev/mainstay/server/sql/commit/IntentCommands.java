@@ -5,6 +5,7 @@ import dev.mainstay.sql.error.ClusterWait;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.WaitEvent;
+import dev.mainstay.statemachine.apply.IntentSchedule;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.Command.DiscardIntents;
 import dev.mainstay.statemachine.command.Command.FoldIntents;
@@ -25,15 +26,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
-import java.util.function.Supplier;
+import java.util.function.LongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Proposes the commands that stage, fold and discard the intents of large transactions.
 /// Thread-safe.
 ///
-/// A node has one staging or folding command in flight at a time, since an entry executes only one.
-/// So a short transaction waits for one such command at most.
+/// A node has only as many staging and folding commands in flight as one entry executes: one large
+/// command, or several small ones. So a short transaction waits for one large command at most.
 final class IntentCommands {
     private static final Logger LOG = LoggerFactory.getLogger(IntentCommands.class);
 
@@ -43,8 +44,10 @@ final class IntentCommands {
     private static final long FOLDED_KEY_BYTES = 210;
 
     /// A transaction begins to stage only while fewer transactions are unfolded, because each of
-    /// them slows down reads.
+    /// them slows down reads. Those that one entry folds together count as one.
     private static final int UNFOLDED_MAX = 4;
+
+    private static final int ALL_KEYS = IntentSchedule.SHARED_KEYS;
 
     /// A smaller command costs no more than a short transaction.
     static final long BUDGETED_BYTES_MIN = 8 << 10;
@@ -55,7 +58,11 @@ final class IntentCommands {
     private final Gateway gateway;
     private final LongConsumer pacing;
     private final Duration timeout;
-    private final Semaphore turn = new Semaphore(1, true);
+    private final BooleanSupplier canShareEntries;
+
+    /// Has a permit for each key that commands in flight may handle. A large command takes all.
+    private final Semaphore keysInFlight = new Semaphore(ALL_KEYS, true);
+
     private final AtomicBoolean isFolding = new AtomicBoolean();
 
     /// The uncommitted transactions at the last [#runUpkeep], by number. That thread only.
@@ -65,7 +72,12 @@ final class IntentCommands {
     private record Progress(int parts, long nanos) {}
 
     /// @param pacing waits until the members can take so many bytes
-    IntentCommands(Gateway gateway, LongConsumer pacing, Duration timeout) {
+    IntentCommands(
+            Gateway gateway,
+            LongConsumer pacing,
+            BooleanSupplier canShareEntries,
+            Duration timeout) {
+        this.canShareEntries = canShareEntries;
         this.gateway = gateway;
         this.pacing = pacing;
         this.timeout = timeout;
@@ -73,24 +85,35 @@ final class IntentCommands {
 
     /// See `ReplicatedStore.stageIntents`.
     Verdict stage(long txn, int part, List<Intent> intents, long bytes) {
-        BooleanSupplier mustFold = () -> part == 0 && unfolded().size() >= UNFOLDED_MAX;
+        BooleanSupplier mustFold =
+                () -> part == 0 && unfolded().size() >= UNFOLDED_MAX + foldsPerEntry() - 1;
         while (true) {
-            awaitTurn();
+            int permits =
+                    acquire(
+                            mustFold.getAsBoolean() || bytes >= BUDGETED_BYTES_MIN
+                                    ? ALL_KEYS
+                                    : intents.size());
             try {
-                if (mustFold.getAsBoolean()) {
+                if (permits == ALL_KEYS && mustFold.getAsBoolean()) {
                     // The oldest transaction might take minutes.
                     foldNext(Comparator.comparingInt(IntentSet::parts));
                 }
-                // The transaction that has made room uses it in the same turn, before others can.
+                // The transaction that has made room uses it at once, before others can.
                 if (!mustFold.getAsBoolean()) {
                     return propose(
-                            () ->
-                                    new StageIntents(
-                                            gateway.newId(), gateway.since(), txn, part, intents),
-                            bytes);
+                                    List.of(txn),
+                                    _ ->
+                                            new StageIntents(
+                                                    gateway.newId(),
+                                                    gateway.since(),
+                                                    txn,
+                                                    part,
+                                                    intents),
+                                    bytes)
+                            .getFirst();
                 }
             } finally {
-                turn.release();
+                keysInFlight.release(permits);
             }
         }
     }
@@ -130,11 +153,11 @@ final class IntentCommands {
     private void foldAll() {
         try {
             while (isFoldDue()) {
-                awaitTurn();
+                int permits = acquire(foldsPerEntry() * FOLD_KEYS);
                 try {
                     foldNext(Comparator.comparingLong(IntentSet::revision));
                 } finally {
-                    turn.release();
+                    keysInFlight.release(permits);
                 }
             }
         } catch (SqlException | IllegalStateException e) {
@@ -153,35 +176,53 @@ final class IntentCommands {
         return gateway.store().intentSets().stream().filter(IntentSet::isCommitted).toList();
     }
 
-    /// Folds some intents of the transaction that is first in `order`. The caller has the turn, or
-    /// else all waiting sessions would choose the same transaction.
+    /// Returns how many transactions are folded at a time. Half of an entry is left for staging.
+    private int foldsPerEntry() {
+        return canShareEntries.getAsBoolean() ? Math.max(1, ALL_KEYS / 2 / FOLD_KEYS) : 1;
+    }
+
+    /// Folds some intents of the transactions that are first in `order`. A session must hold all
+    /// permits, or else all waiting sessions would choose the same transactions.
     private void foldNext(Comparator<IntentSet> order) {
-        var first = unfolded().stream().min(order);
-        if (first.isPresent()) {
-            long txn = first.get().txn();
+        var first =
+                unfolded().stream()
+                        .sorted(order)
+                        .limit(foldsPerEntry())
+                        .map(IntentSet::txn)
+                        .toList();
+        if (!first.isEmpty()) {
             int keys = BackgroundPacer.rowsPerCommand(FOLD_KEYS);
             var _ =
                     propose(
-                            () -> new FoldIntents(gateway.newId(), gateway.since(), txn, keys),
+                            first,
+                            txn -> new FoldIntents(gateway.newId(), gateway.since(), txn, keys),
                             keys * FOLDED_KEY_BYTES);
         }
     }
 
-    private Verdict propose(Supplier<Command> command, long bytes) {
-        pacing.accept(bytes);
-
+    /// Proposes a command of `bytes` for each transaction, and then waits for all verdicts.
+    private List<Verdict> propose(List<Long> txns, LongFunction<Command> command, long bytes) {
+        pacing.accept(bytes * txns.size());
         long began = System.nanoTime();
-        var outcome = new RetriedCommand(gateway, command.get(), timeout).await();
+        var proposed =
+                txns.stream()
+                        .map(txn -> new RetriedCommand(gateway, command.apply(txn), timeout))
+                        .toList();
+        var outcomes = proposed.stream().map(RetriedCommand::await).toList();
         if (bytes >= BUDGETED_BYTES_MIN) {
             BackgroundPacer.paceCommand(System.nanoTime() - began);
         }
-        return CommitVerdicts.ofPart(outcome);
+        return outcomes.stream().map(CommitVerdicts::ofPart).toList();
     }
 
-    private void awaitTurn() {
+    /// Waits until a command with so many keys may be proposed, and returns the permits taken.
+    private int acquire(int keys) {
         Interrupts.check();
+        int permits = canShareEntries.getAsBoolean() ? Math.min(keys, ALL_KEYS) : ALL_KEYS;
         var _ =
                 ClusterWait.withoutDeadline(WaitEvent.BULK_PACING)
-                        .until(nanos -> turn.tryAcquire(nanos, TimeUnit.NANOSECONDS));
+                        .until(nanos ->
+                                keysInFlight.tryAcquire(permits, nanos, TimeUnit.NANOSECONDS));
+        return permits;
     }
 }

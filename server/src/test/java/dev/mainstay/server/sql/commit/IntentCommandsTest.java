@@ -27,7 +27,8 @@ class IntentCommandsTest {
     private final FakeGateway gateway = new FakeGateway();
     private final AtomicInteger proposals = new AtomicInteger();
     private volatile CompletableFuture<Void> pacing = CompletableFuture.completedFuture(null);
-    private final IntentCommands intents = new IntentCommands(gateway, _ -> pace(), TIMEOUT);
+    private final IntentCommands intents =
+            new IntentCommands(gateway, _ -> pace(), () -> true, TIMEOUT);
 
     @AfterEach
     void close() {
@@ -98,5 +99,22 @@ class IntentCommandsTest {
         stage(5, 0);
 
         assertThat(transactions()).containsExactly(1L, 2L, 4L, 5L);
+    }
+
+    @Test
+    void smallParts_areInFlightTogether() throws Exception {
+        pacing = new CompletableFuture<>();
+        var sessions =
+                LongStream.of(1, 2, 3)
+                        .mapToObj(txn -> Thread.ofPlatform().daemon().start(() -> stage(txn, 0)))
+                        .toList();
+
+        Await.until(() -> proposals.get() == 3);
+
+        pacing.complete(null);
+        for (var session : sessions) {
+            session.join();
+        }
+        assertThat(transactions()).hasSize(3);
     }
 }
