@@ -14,6 +14,7 @@ import dev.mainstay.server.cli.terminal.FileErrors;
 import dev.mainstay.server.cli.terminal.HelpCommand;
 import dev.mainstay.server.cli.terminal.Terminal;
 import dev.mainstay.server.cli.terminal.UsageErrors;
+import dev.mainstay.server.cli.upgrade.UpgradeCheckCommand;
 import dev.mainstay.server.cli.warmup.WarmupCommand;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.release.Build;
@@ -79,6 +80,7 @@ public final class Cli {
                         .addSubcommand(new RestoreCommand(starter))
                         .addSubcommand(new RecoverCommand(starter))
                         .addSubcommand(new MoveInCommand())
+                        .addSubcommand(new UpgradeCheckCommand())
                         .addSubcommand(new SettingsCommand())
                         .addSubcommand(new DiscoverCommand())
                         .addSubcommand(new ReadTextCommand())
