@@ -46,10 +46,10 @@ public final class Compare {
                             + Phase.ALL.stream().map(Phase::name).collect(joining("; ")));
             System.exit(2);
         }
-        System.exit(compare.run() ? 0 : 1);
+        System.exit(compare.run());
     }
 
-    private boolean run() throws IOException, InterruptedException {
+    private int run() throws IOException, InterruptedException {
         var keys = new KeySpace(options.number("keys"), options.number("value-bytes"));
         try (var a = start(options.text("a"));
                 var b = start(options.text("b"));
@@ -75,7 +75,7 @@ public final class Compare {
             }
         }
         System.out.println(report.markdown());
-        return report.passed();
+        return report.exitCode();
     }
 
     private List<Phase> phases() {

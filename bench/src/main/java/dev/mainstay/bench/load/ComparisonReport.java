@@ -44,6 +44,14 @@ final class ComparisonReport {
         return wrong().isEmpty() && bars().stream().allMatch(Bar::isMet);
     }
 
+    /// Returns 1 after a wrong response, and 3 if the figures are valid but miss a target.
+    int exitCode() {
+        if (!wrong().isEmpty()) {
+            return 1;
+        }
+        return passed() ? 0 : 3;
+    }
+
     String markdown() {
         var text = new StringBuilder();
         text.append(

@@ -11,6 +11,7 @@
 /// - `bench/killloop`: [KillLoop], [SqlKillLoop], [AsyncKillLoop], their writers and readers, and
 ///   [WriteAudit].
 /// - `bench/failover`: [CompareFailover], [FailoverTrials], [HaCluster], [FailoverResult].
+/// - `bench/figures`: [Figures], [FigureTables].
 /// - `bench/soak`: [Soak], [MixedLoad], [Sampler], [Series].
 /// - `bench/rolling`: [Callers], [SqlCallers].
 @NullMarked

@@ -35,6 +35,17 @@ class ComparisonReportTest {
 
     @Test
     void fewerThanTwiceAsManyPuts_areNotEnough() {
-        assertThat(of(100, 199, 100, 198, 100, 300).passed()).isFalse();
+        assertThat(of(100, 199, 100, 198, 100, 300).exitCode()).isEqualTo(3);
+    }
+
+    @Test
+    void aWrongResponse_isWorseThanAMissedTarget() {
+        var report = of(100);
+        var second = Duration.ofSeconds(1);
+        var wrong = Map.of("no revision", 1L);
+        report.add(
+                Phase.PUT_256, 1, new Measured(1, second, new Histogram(3), wrong, second, second));
+
+        assertThat(report.exitCode()).isEqualTo(1);
     }
 }
