@@ -49,7 +49,7 @@ record PostgresFromFolder(Path programs, Path home, List<Zone> zones, int port)
                         List.copyOf(zones),
                         Ports.freeBlock(3));
         // The hook also cleans up after a start that fails.
-        Runtime.getRuntime().addShutdownHook(new Thread(servers::close, "postgres-clean-up"));
+        Runtime.getRuntime().addShutdownHook(new Thread(servers::closeAtExit, "postgres-clean-up"));
         var lines = String.join("\n", settings);
         for (int n = 0; n < zones.size(); n++) {
             var zone = zones.get(n);
@@ -82,6 +82,13 @@ record PostgresFromFolder(Path programs, Path home, List<Zone> zones, int port)
         if (!ran.succeeded()) {
             throw new IOException("PostgreSQL in %s: %s".formatted(programs, ran.err()));
         }
+    }
+
+    /// Tries twice, because the shutdown hook of a Mainstay cluster kills all children of this JVM,
+    /// and so may kill the first `pg_ctl`.
+    private void closeAtExit() {
+        close();
+        close();
     }
 
     @Override
