@@ -21,7 +21,7 @@ record Database(String address) {
         return DriverManager.getConnection(
                 "jdbc:postgresql://"
                         + address
-                        + "&user=postgres&connectTimeout=2&socketTimeout=300");
+                        + "&user=postgres&connectTimeout=2&loginTimeout=30&socketTimeout=300");
     }
 
     /// Runs the statements in one transaction, unless there is only one.

@@ -5,6 +5,7 @@ import dev.mainstay.jepsen.cluster.Directories;
 import dev.mainstay.jepsen.cluster.ExternalCommand;
 import dev.mainstay.jepsen.cluster.NodeProcess;
 import dev.mainstay.jepsen.cluster.arena.RunResources;
+import dev.mainstay.jepsen.disk.DiskLatency;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,15 +29,18 @@ final class Host {
     private final int sqlPort;
     private final Path folder;
     private final RunResources resources;
+    private final DiskLatency disk;
     private volatile Path installed;
     private volatile Optional<NodeProcess> process = Optional.empty();
 
-    Host(int number, int sqlPort, Path run, Path installed, RunResources resources) {
+    Host(int number, int sqlPort, Path run, Path installed, RunResources resources)
+            throws IOException {
         this.number = number;
         this.sqlPort = sqlPort;
         this.folder = run.resolve(name());
         this.installed = installed;
         this.resources = resources;
+        disk = new DiskLatency(file("disk"));
     }
 
     int number() {
@@ -58,6 +62,10 @@ final class Host {
     /// Returns the gRPC address, as other hosts know it.
     String peerAddress() {
         return name() + ":" + (sqlPort + 1);
+    }
+
+    DiskLatency disk() {
+        return disk;
     }
 
     Path data() {
@@ -113,6 +121,7 @@ final class Host {
         line.addAll(List.of(options));
         var builder = new ProcessBuilder(line).redirectErrorStream(true);
         builder.environment().putAll(environment());
+        builder.environment().putAll(disk.environment());
         builder.redirectOutput(ProcessBuilder.Redirect.appendTo(journal().toFile()));
         var started = new NodeProcess(builder.start().pid());
         resources.note(started);

@@ -271,7 +271,7 @@ final class Maintenance {
     }
 
     private void repeat(String name, Work work) throws Exception {
-        var limit = timeline.now() + Sites.PATIENCE.toSeconds();
+        var first = timeline.now();
         while (true) {
             var began = timeline.now();
             try (var connection = sites.shop().connect()) {
@@ -284,7 +284,11 @@ final class Maintenance {
                         "operator: " + name,
                         e,
                         began,
-                        isTimeout ? "the migration's lock_timeout" : "");
+                        isTimeout ? "the migration's lock_timeout" : "",
+                        false);
+                // One incident after another may cut a long transaction off.
+                var limit =
+                        Math.max(first, timeline.lastDisturbance()) + Sites.PATIENCE.toSeconds();
                 if (!(isTimeout || Timeline.RETRIED.contains(state)) || timeline.now() > limit) {
                     throw e;
                 }

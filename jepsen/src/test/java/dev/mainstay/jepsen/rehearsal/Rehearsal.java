@@ -63,7 +63,8 @@ final class Rehearsal {
 
     private void run() throws Exception {
         var checks = new FinalChecks(sites, subscriber, timeline);
-        try (var traffic = new Traffic(sites, timeline)) {
+        try (var pools = new ConnectionPools(sites)) {
+            var traffic = new Traffic(sites, pools, timeline);
             try (var threads = Executors.newThreadPerTaskExecutor(Thread.ofPlatform().factory())) {
                 threads.execute(() ->
                         attempt(
@@ -71,7 +72,7 @@ final class Rehearsal {
                                 () -> traffic.send(shop, plan.seed(), plan.rate(), this::isOver)));
                 threads.execute(() -> attempt("the sampling", () -> usage.sample(this::isOver)));
                 threads.execute(() -> attempt("the maintenance", this::maintain));
-                attempt("the incidents", this::runIncidents);
+                attempt("the incidents", () -> runIncidents(pools));
                 haveIncidentsEnded = true;
                 upgraded.countDown();
             }
@@ -104,18 +105,18 @@ final class Rehearsal {
         }
     }
 
-    private void runIncidents() throws Exception {
+    private void runIncidents(ConnectionPools pools) throws Exception {
         var seconds = plan.minutes() * 60.0;
         var incidents = new Incidents(sites, timeline, plan.seed() + 2_000_003);
-        timeline.sleepUntil(0.03 * seconds);
+        timeline.sleepUntil(timeline.now() + 0.03 * seconds);
         incidents.upgrade(plan.upgrade());
+        pools.addDriver();
         upgraded.countDown();
         var steps = new ArrayList<Action>();
         for (var round = 0; round < Math.max(1, plan.minutes() / 20); round++) {
             steps.addAll(incidents.round(plan.incident()));
         }
         spread(steps, 0.6 * seconds);
-        var end = Math.max(seconds, timeline.now() + 0.3 * seconds);
         // Each node leads once or twice, and so fills the caches of a leader, before the
         // measurement.
         spread(
@@ -123,6 +124,7 @@ final class Rehearsal {
                 timeline.now() + 0.1 * seconds);
         if (!hasFailed) {
             var before = holdings("heap-before.txt");
+            var end = Math.max(seconds, timeline.now() + 0.2 * seconds);
             spread(List.of(incidents::switchOver, incidents::switchOver), end);
             usage.judge(before, holdings("heap-after.txt"));
         }
@@ -143,11 +145,12 @@ final class Rehearsal {
         return holdings;
     }
 
-    /// Runs the steps at equal distances, and returns at the time `end` or later.
+    /// Runs the steps at equal distances, and returns at the time `end` or later. A step that is
+    /// late begins at once.
     private void spread(List<Action> steps, double end) throws Exception {
+        var began = timeline.now();
         for (var i = 0; i <= steps.size() && !hasFailed; i++) {
-            var pause = (end - timeline.now()) / (steps.size() + 1 - i);
-            timeline.sleepUntil(timeline.now() + Math.max(pause, 2));
+            timeline.sleepUntil(began + (end - began) * (i + 1) / (steps.size() + 1));
             if (i < steps.size()) {
                 steps.get(i).run();
             }
@@ -160,9 +163,9 @@ final class Rehearsal {
         if (!hasFailed) {
             maintenance.migrate("amcheck", "CREATE EXTENSION amcheck");
         }
-        for (var round = 1; round <= 2 || !haveIncidentsEnded; round++) {
+        for (var round = 1; !hasFailed && (round <= 2 || hasTimeLeft()); round++) {
             for (var step : maintenance.round(round)) {
-                if (hasFailed || (round > 2 && haveIncidentsEnded)) {
+                if (hasFailed || (round > 2 && !hasTimeLeft())) {
                     break;
                 }
                 maintaining.acquire();
@@ -171,10 +174,16 @@ final class Rehearsal {
                 } finally {
                     maintaining.release();
                 }
-                timeline.sleepUntil(timeline.now() + plan.minutes() * 0.75);
+                if (hasTimeLeft()) {
+                    timeline.sleepUntil(timeline.now() + plan.minutes() * 0.75);
+                }
             }
         }
         hasMaintenanceEnded = true;
+    }
+
+    private boolean hasTimeLeft() {
+        return timeline.now() < plan.minutes() * 60.0;
     }
 
     /// Lets the application finish its jobs and deliver its events.
@@ -182,7 +191,7 @@ final class Rehearsal {
         while (!sites.shop()
                 .run("SELECT 1 FROM job UNION ALL SELECT 1 FROM outbox LIMIT 1")
                 .isEmpty()) {
-            if (!traffic.serve(shop.ship(), 0) || !traffic.serve(shop.relay(), 0)) {
+            if (!traffic.serve(shop.ship()) || !traffic.serve(shop.relay())) {
                 throw new IllegalStateException("the queues cannot be emptied");
             }
         }

@@ -41,12 +41,36 @@ class RehearsalVerdictsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "DISTURBS_NODES, 08006, true",
-        "DISTURBS_NODES, XX000, false",
-        "PAUSES_NODES, 08006, false",
-        "MOVES_LEADER, 40001, false"
+        "DISTURBS_NODES, 110, 120, true",
+        "DISTURBS_NODES, 110, 120.1, false",
+        "PAUSES_NODES, 110, 120.1, false",
+        "SWITCHES_SITES, 99, 159, true",
+        "SWITCHES_SITES, 89, 101, false",
+        "SWITCHES_SITES, 149, 161, false",
+        "SWITCHES_SITES, 200, 211, false"
     })
-    void aStep_explainsOnlyItsOwnErrors(Timeline.Effect effect, String state, boolean isExplained)
+    void aWaitAboveTenSeconds_failsTheRun_exceptWhileTheSitesSwitch(
+            Timeline.Effect effect, double due, double ended, boolean holds) {
+        timeline.add(new Timeline.Step("a step", effect, 100, 150));
+        timeline.waited(new Timeline.LongWait("planted", "leader", due, ended, List.of()));
+
+        timeline.judgeWaits();
+
+        assertThat(timeline.verdicts()).map(Timeline.Verdict::holds).containsExactly(holds);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "DISTURBS_NODES, 08006, false, true",
+        "DISTURBS_NODES, XX000, false, false",
+        "PAUSES_NODES, 08006, false, false",
+        "MOVES_LEADER, 40001, false, false",
+        "MOVES_LEADER, 57P01, false, false",
+        "MOVES_LEADER, 57P01, true, true",
+        "NONE, 57P01, true, false"
+    })
+    void aStep_explainsOnlyItsOwnErrors(
+            Timeline.Effect effect, String state, boolean endsOnDemotion, boolean isExplained)
             throws Exception {
         timeline.step(
                 "a step",
@@ -56,7 +80,8 @@ class RehearsalVerdictsTest {
                                 "a request",
                                 new SQLException("planted", state),
                                 timeline.now(),
-                                ""));
+                                "",
+                                endsOnDemotion));
 
         assertThat(timeline.cause(timeline.failures().getFirst()).isPresent())
                 .isEqualTo(isExplained);

@@ -6,7 +6,7 @@ import java.util.List;
 /// Records where one request spends its time, over all its attempts. For one thread.
 final class RequestTrace {
 
-    /// @param what such as `pool`, or `commit on n1`
+    /// @param what such as `pool leader`, or `commit on n1`
     record Phase(String what, double began, double ended) {}
 
     private final Timeline timeline;

@@ -7,6 +7,7 @@ import dev.mainstay.jepsen.cluster.NodeProcess;
 import dev.mainstay.jepsen.cluster.Ports;
 import dev.mainstay.jepsen.cluster.arena.RunResources;
 import dev.mainstay.jepsen.cluster.link.RelayWiring;
+import dev.mainstay.jepsen.nemesis.Links;
 import dev.mainstay.support.S3Server;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -191,6 +192,11 @@ final class Sites implements AutoCloseable {
         return new Database(
                 "%s/%s?targetServerType=primary&sslResponseTimeout=2000"
                         .formatted(jdbcHosts(0), DATABASE));
+    }
+
+    /// Returns the links between the hosts, by their numbers. [#heal] restores them.
+    Links links() {
+        return wiring.links();
     }
 
     /// Cuts all links of a host, until [#heal].

@@ -7,9 +7,11 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 
 /// The record of a rehearsal: its steps, requests, errors and verdicts. Times are seconds since the
 /// application began. Thread-safe.
@@ -20,11 +22,21 @@ final class Timeline {
     static final Set<String> RETRIED =
             Set.of("40001", "40P01", "57P03", "25006", "57P01", "08007", "08001", "08003", "08006");
 
+    /// The errors of a session that its node has ended.
+    private static final Set<String> TERMINATED = Set.of("57P01", "08006", "08007");
+
     /// The seconds after a step in which a client may still use a connection that the step broke.
     private static final double AFTERMATH = 5;
 
     /// The seconds from which the report explains a wait.
     static final double LONG_WAIT = 3;
+
+    /// The seconds that a request may wait. No incident takes the majority away, so only a switch
+    /// of the sites excuses a wait.
+    private static final int WAIT_MAX = 10;
+
+    /// The seconds that the application gets to work off the requests that an incident has queued.
+    private static final double BACKLOG_MAX = 60;
 
     /// Which errors a step may cause, by the manual.
     enum Effect {
@@ -34,7 +46,9 @@ final class Timeline {
         MOVES_LEADER(Set.of("08001")),
         /// A short pause can cost the leadership, but breaks no connection.
         PAUSES_NODES(Set.of("40001", "57P03", "25006", "08007", "08001")),
-        DISTURBS_NODES(RETRIED);
+        DISTURBS_NODES(RETRIED),
+        /// The time of such a step does not count towards [#WAIT_MAX].
+        SWITCHES_SITES(RETRIED);
 
         // The set is immutable.
         @SuppressWarnings("ImmutableEnumChecker")
@@ -42,6 +56,14 @@ final class Timeline {
 
         Effect(Set<String> states) {
             this.states = states;
+        }
+
+        boolean explains(Failure failure) {
+            var mayDemote = this == MOVES_LEADER || this == PAUSES_NODES;
+            return states.contains(failure.state())
+                    || (mayDemote
+                            && failure.endsOnDemotion()
+                            && TERMINATED.contains(failure.state()));
         }
     }
 
@@ -66,8 +88,15 @@ final class Timeline {
     /// @param work the request or the step that got the error
     /// @param began when the attempt that failed began
     /// @param ordinary why the error needs no step as its cause; empty if it does
+    /// @param endsOnDemotion whether the session had `ha.on_demote = terminate`
     record Failure(
-            String work, String state, String message, double began, double at, String ordinary) {}
+            String work,
+            String state,
+            String message,
+            double began,
+            double at,
+            String ordinary,
+            boolean endsOnDemotion) {}
 
     record Verdict(String name, boolean holds, String evidence) {}
 
@@ -80,6 +109,7 @@ final class Timeline {
     // All guarded by this.
     private final List<Step> steps = new ArrayList<>();
     private final List<Request> requests = new ArrayList<>();
+    private final NavigableSet<Double> unanswered = new TreeSet<>();
     private final List<LongWait> longWaits = new ArrayList<>();
     private final List<Failure> failures = new ArrayList<>();
     private final List<Verdict> verdicts = new ArrayList<>();
@@ -99,14 +129,44 @@ final class Timeline {
             action.run();
         } finally {
             say("%s: ended after %.1f s".formatted(name, now() - began));
-            synchronized (this) {
-                steps.add(new Step(name, effect, began, now()));
-            }
+            add(new Step(name, effect, began, now()));
         }
     }
 
-    synchronized void answered(double due) {
-        requests.add(new Request(due, now() - due));
+    synchronized void add(Step step) {
+        steps.add(step);
+    }
+
+    synchronized void sent(double due) {
+        unanswered.add(due);
+    }
+
+    synchronized void ended(double due, boolean hasSucceeded) {
+        unanswered.remove(due);
+        if (hasSucceeded) {
+            requests.add(new Request(due, now() - due));
+        }
+    }
+
+    /// Waits until the requests that are under way now have ended, at most for [#BACKLOG_MAX].
+    void awaitBacklog() throws InterruptedException {
+        var began = now();
+        while (hasUnansweredBefore(began) && now() < began + BACKLOG_MAX) {
+            Thread.sleep(100);
+        }
+    }
+
+    private synchronized boolean hasUnansweredBefore(double time) {
+        return unanswered.lower(time) != null;
+    }
+
+    /// Returns when the last step that may break connections has ended, or 0.
+    synchronized double lastDisturbance() {
+        return steps.stream()
+                .filter(step -> step.effect().states.equals(RETRIED))
+                .mapToDouble(Step::ended)
+                .max()
+                .orElse(0);
     }
 
     synchronized void waited(LongWait wait) {
@@ -122,15 +182,49 @@ final class Timeline {
                 .toList();
     }
 
+    /// Judges the waits, once all requests and steps have ended.
+    synchronized void judgeWaits() {
+        var tooLong = longWaits.stream().filter(wait -> unexcused(wait) > WAIT_MAX).count();
+        var evidence =
+                longWaits.stream()
+                        .max(Comparator.comparingDouble(this::unexcused))
+                        .map(wait ->
+                                "%,d do; the longest wait is %.1f s, due at %.1f s in the pool %s"
+                                        .formatted(
+                                                tooLong, unexcused(wait), wait.due(), wait.pool()))
+                        .orElse("none waits %.0f s".formatted(LONG_WAIT));
+        judge(
+                "no request waits over %d s, except while the sites switch".formatted(WAIT_MAX),
+                tooLong == 0,
+                evidence);
+    }
+
+    /// Returns the seconds of a wait that lie outside the switches of the sites.
+    private double unexcused(LongWait wait) {
+        var seconds = wait.seconds();
+        for (var step : steps) {
+            if (step.effect() == Effect.SWITCHES_SITES) {
+                var from = Math.max(wait.due(), step.began());
+                seconds -= Math.max(0, Math.min(wait.ended(), step.ended()) - from);
+            }
+        }
+        return seconds;
+    }
+
     /// Returns the time of day, for a search in the journals.
     Instant instant(double time) {
         return start.plusMillis(Math.round(time * 1000));
     }
 
-    synchronized void failed(String work, SQLException error, double began, String ordinary) {
+    synchronized void failed(
+            String work,
+            SQLException error,
+            double began,
+            String ordinary,
+            boolean endsOnDemotion) {
         var state = Objects.requireNonNullElse(error.getSQLState(), "none");
         var message = String.valueOf(error.getMessage()).lines().findFirst().orElse("");
-        failures.add(new Failure(work, state, message, began, now(), ordinary));
+        failures.add(new Failure(work, state, message, began, now(), ordinary, endsOnDemotion));
         if (!RETRIED.contains(state) && ordinary.isEmpty()) {
             say("%s failed: %s %s".formatted(work, state, error.getMessage()));
         }
@@ -170,7 +264,7 @@ final class Timeline {
             return Optional.of(failure.ordinary());
         }
         return steps.reversed().stream()
-                .filter(step -> step.effect().states.contains(failure.state()))
+                .filter(step -> step.effect().explains(failure))
                 .filter(step -> step.began() <= failure.at())
                 .filter(step -> failure.began() <= step.ended() + AFTERMATH)
                 .map(Step::name)

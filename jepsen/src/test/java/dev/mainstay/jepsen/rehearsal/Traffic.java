@@ -1,58 +1,50 @@
 package dev.mainstay.jepsen.rehearsal;
 
-import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
+import dev.mainstay.client.jdbc.MainstayDriver;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
 import java.sql.SQLTransientConnectionException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.postgresql.core.BaseConnection;
 
 /// Sends the shop's requests at a steady rate, however slowly they are answered, and retries what
-/// the manual says to retry. Each zone has a pool that writes through its own node, and a fourth
-/// pool connects to the leader.
-final class Traffic implements AutoCloseable {
+/// the manual says to retry. With pgjdbc, the first attempt has a time limit, and a request that
+/// has failed or queued uses the fallback pool. Our own driver gets neither help, because it must
+/// leave a bad node by itself.
+///
+/// Each pool has as many workers as connections, and a request keeps its worker over all attempts.
+/// If retries queued anew or had a time limit, an overload would starve the oldest requests.
+final class Traffic {
 
-    private static final int CONNECTIONS = 6;
+    private static final int ATTEMPT_SECONDS = 5;
+    private static final double QUEUE_SECONDS = 1;
     private static final double GIVE_UP_SECONDS = 180;
 
     private final Timeline timeline;
+    private final ConnectionPools pools;
     private final Map<Integer, String> nodesByPort;
-    private final List<HikariDataSource> pools = new ArrayList<>();
+    private final Map<HikariDataSource, Semaphore> workers = new ConcurrentHashMap<>();
+    private final Map<String, Integer> commitsByPool = new ConcurrentSkipListMap<>();
     private final Queue<String> wrongAnswers = new ConcurrentLinkedQueue<>();
     private final Queue<String> abandoned = new ConcurrentLinkedQueue<>();
 
-    Traffic(Sites sites, Timeline timeline) {
+    Traffic(Sites sites, ConnectionPools pools, Timeline timeline) {
         this.timeline = timeline;
+        this.pools = pools;
         nodesByPort = sites.all().stream().collect(Collectors.toMap(Host::sqlPort, Host::name));
-        for (var zone = 0; zone <= Sites.ZONES; zone++) {
-            var config = new HikariConfig();
-            config.setJdbcUrl(
-                    "jdbc:postgresql://%s/%s?targetServerType=primary&sslmode=verify-full&sslrootcert=%s"
-                                    .formatted(
-                                            sites.jdbcHosts(zone),
-                                            Sites.DATABASE,
-                                            sites.authority())
-                            + "&connectTimeout=2&sslResponseTimeout=2000&socketTimeout=10"
-                            + (zone < Sites.ZONES ? "&options=-c%20ha.route%3Dleader" : ""));
-            config.setPoolName(zone < Sites.ZONES ? "zone " + zone : "leader");
-            config.setUsername("app");
-            config.setPassword("secret");
-            config.setAutoCommit(false);
-            config.setMaximumPoolSize(CONNECTIONS);
-            config.setValidationTimeout(1000);
-            // Connections that have moved to another zone return to their own.
-            config.setMaxLifetime(180_000);
-            pools.add(new HikariDataSource(config));
-        }
     }
 
     /// Sends requests until `isOver`, and returns when all have ended.
@@ -64,48 +56,64 @@ final class Traffic implements AutoCloseable {
                 timeline.sleepUntil(next);
                 var due = next;
                 var request = shop.next(random);
-                var pool = random.nextInt(pools.size());
-                threads.execute(() -> {
-                    if (serve(request, pool, due)) {
-                        timeline.answered(due);
-                    }
-                });
+                var pool = pools.choose(random);
+                timeline.sent(due);
+                threads.execute(() -> timeline.ended(due, serve(request, pool, due)));
             }
         }
     }
 
     /// Returns true once an attempt has succeeded, and false if the application gives up.
-    boolean serve(Shop.Request request, int pool) {
-        return serve(request, pool, timeline.now());
+    boolean serve(Shop.Request request) {
+        return serve(request, pools.fallback(), timeline.now());
     }
 
-    private boolean serve(Shop.Request request, int pool, double due) {
+    private boolean serve(Shop.Request request, HikariDataSource pool, double due) {
         var trace = new RequestTrace(timeline, due);
-        var hasSucceeded = retry(request, pools.get(pool), trace);
-        timeline.waited(
-                new Timeline.LongWait(
-                        request.name(),
-                        pools.get(pool).getPoolName(),
-                        due,
-                        timeline.now(),
-                        trace.finish()));
-        return hasSucceeded;
+        var free =
+                workers.computeIfAbsent(
+                        pool, _ -> new Semaphore(ConnectionPools.CONNECTIONS, true));
+        trace.enter("queue");
+        free.acquireUninterruptibly();
+        try {
+            return retry(request, pool, due, trace);
+        } finally {
+            free.release();
+            timeline.waited(
+                    new Timeline.LongWait(
+                            request.name(),
+                            pool.getPoolName(),
+                            due,
+                            timeline.now(),
+                            trace.finish()));
+        }
     }
 
-    private boolean retry(Shop.Request request, HikariDataSource pool, RequestTrace trace) {
-        var limit = timeline.now() + GIVE_UP_SECONDS;
-        while (true) {
+    private boolean retry(
+            Shop.Request request, HikariDataSource own, double due, RequestTrace trace) {
+        var limit = due + GIVE_UP_SECONDS;
+        var later = pools.isOfDriver(own) ? own : pools.fallback();
+        var first = timeline.now() - due < QUEUE_SECONDS ? own : later;
+        for (var pool = first; ; pool = later) {
             var began = timeline.now();
             try {
                 attempt(request, pool, trace);
                 request.committed().run();
+                commitsByPool.merge(pool.getPoolName(), 1, Integer::sum);
                 return true;
             } catch (SQLException e) {
+                if (e instanceof SQLTransientConnectionException && !pool.equals(later)) {
+                    // The first pool has found no working connection within a second.
+                    continue;
+                }
                 var message = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
                 trace.enter("pause after %s (%s)".formatted(e.getSQLState(), message));
-                var isConflict = request.isSerializable() && "40001".equals(e.getSQLState());
                 timeline.failed(
-                        request.name(), e, began, isConflict ? "a conflict at SERIALIZABLE" : "");
+                        request.name(),
+                        e,
+                        began,
+                        ordinaryCause(request, e),
+                        pool.equals(pools.fallback()));
                 if (!Timeline.RETRIED.contains(String.valueOf(e.getSQLState()))
                         || timeline.now() > limit
                         || !pause()) {
@@ -121,6 +129,15 @@ final class Traffic implements AutoCloseable {
         }
     }
 
+    /// Returns why an error needs no step as its cause, or an empty text.
+    private static String ordinaryCause(Shop.Request request, SQLException error) {
+        if (error instanceof SQLTimeoutException) {
+            return "the application's time limit";
+        }
+        var isConflict = request.isSerializable() && "40001".equals(error.getSQLState());
+        return isConflict ? "a conflict at SERIALIZABLE" : "";
+    }
+
     private static boolean pause() {
         try {
             Thread.sleep(200);
@@ -131,25 +148,87 @@ final class Traffic implements AutoCloseable {
         }
     }
 
-    /// The pool rolls back what is not committed, and drops a broken connection.
     private void attempt(Shop.Request request, HikariDataSource pool, RequestTrace trace)
             throws SQLException {
-        trace.enter("pool");
+        trace.enter("pool " + pool.getPoolName());
         try (var connection = borrow(pool)) {
-            var address = connection.unwrap(BaseConnection.class).getQueryExecutor().getHostSpec();
-            var node = nodesByPort.get(address.getPort());
+            var physical = connection.unwrap(BaseConnection.class);
+            var ended = new CompletableFuture<Boolean>();
+            var node = "the driver's node";
+            if (!pools.isOfDriver(pool)) {
+                node = nodesByPort.get(physical.getQueryExecutor().getHostSpec().getPort());
+                if (!pool.equals(pools.fallback())) {
+                    abortUnless(ended, physical);
+                }
+            }
+            var isNodeBad = false;
             try {
-                trace.enter("statements on " + node);
-                request.transaction().run(connection);
-                trace.enter("commit on " + node);
-                connection.commit();
+                transact(request, connection, trace, " on " + node);
             } catch (SQLException e) {
-                trace.enter("rollback on " + node);
-                if ("25006".equals(e.getSQLState())) {
+                if (ended.isDone()) {
+                    throw new SQLTimeoutException("the attempt took too long", "08006", e);
+                }
+                isNodeBad = !isRollback(e);
+                throw e;
+            } finally {
+                if (!ended.complete(true) || isNodeBad) {
+                    discard(physical);
                     pool.evictConnection(connection);
                 }
-                throw e;
             }
+        }
+    }
+
+    private static void transact(
+            Shop.Request request, Connection connection, RequestTrace trace, String where)
+            throws SQLException {
+        try {
+            trace.enter("statements" + where);
+            request.transaction().run(connection);
+            trace.enter("commit" + where);
+            connection.commit();
+        } catch (SQLException e) {
+            if (isRollback(e)) {
+                // The pool's own rollback would have no time limit.
+                trace.enter("rollback" + where);
+                connection.rollback();
+            }
+            throw e;
+        }
+    }
+
+    private static boolean isRollback(SQLException error) {
+        return String.valueOf(error.getSQLState()).startsWith("40");
+    }
+
+    /// Aborts the connection unless the attempt ends in time. `socketTimeout` would not do: it
+    /// limits each statement alone, and with TLS a silent host takes twice that time.
+    private static void abortUnless(CompletableFuture<Boolean> ended, Connection connection) {
+        var _ =
+                ended.completeOnTimeout(false, ATTEMPT_SECONDS, TimeUnit.SECONDS)
+                        .thenAccept(isInTime -> {
+                            if (!isInTime) {
+                                Thread.startVirtualThread(() -> abort(connection));
+                            }
+                        });
+    }
+
+    /// Closes a connection at once. Closing an idle TLS socket waits for the peer, up to the
+    /// timeout.
+    private static void discard(Connection connection) {
+        try {
+            connection.setNetworkTimeout(Runnable::run, 1);
+        } catch (SQLException _) {
+            // The connection is closed already.
+        }
+        abort(connection);
+    }
+
+    private static void abort(Connection connection) {
+        try {
+            connection.abort(Runnable::run);
+        } catch (SQLException e) {
+            throw new IllegalStateException(e);
         }
     }
 
@@ -159,13 +238,19 @@ final class Traffic implements AutoCloseable {
         } catch (SQLTransientConnectionException e) {
             throw e.getSQLState() != null
                     ? e
-                    : new SQLException("the pool has no free connection", "08001", e);
+                    : new SQLTransientConnectionException(
+                            "the pool has no free connection", "08001", e);
         }
     }
 
     void judge() {
         judge("no answer is wrong", wrongAnswers);
         judge("every request succeeds", abandoned);
+        timeline.judgeWaits();
+        timeline.judge(
+                "our own driver has served requests",
+                commitsByPool.containsKey(ConnectionPools.DRIVER),
+                "commits by pool: %s; %s".formatted(commitsByPool, MainstayDriver.statistics()));
     }
 
     private void judge(String name, Queue<String> breaches) {
@@ -174,10 +259,5 @@ final class Traffic implements AutoCloseable {
                         ? "%,d requests".formatted(timeline.requests().size())
                         : "%d do not, such as %s".formatted(breaches.size(), breaches.peek());
         timeline.judge(name, breaches.isEmpty(), evidence);
-    }
-
-    @Override
-    public void close() {
-        pools.forEach(HikariDataSource::close);
     }
 }
