@@ -65,13 +65,19 @@ final class InterimLeader {
     }
 
     /// Looks for a better leader until this member is ready or no longer leads. Blocks.
-    void lead(RatisServer server) throws InterruptedException {
+    ///
+    /// @param isChosen whether the previous leader or an operator has chosen this member, which
+    ///   then has an election timeout to become ready
+    void lead(RatisServer server, boolean isChosen) throws InterruptedException {
+        var grace = isChosen ? Deadline.in(electionTimeout) : Deadline.now();
         long term = server.term();
         var pace = new ApplyRate(server);
         while (isPreparing(server, term)) {
             Thread.sleep(electionTimeout.dividedBy(CHECKS));
             var successor =
-                    isPreparing(server, term) && pace.takesLong() ? findSuccessor(server) : null;
+                    isPreparing(server, term) && pace.takesLong() && grace.hasPassed()
+                            ? findSuccessor(server)
+                            : null;
             // Check again, because the other members may have been slow to respond.
             if (successor != null && pace.takesLong()) {
                 passOn(server, term, successor);

@@ -94,9 +94,8 @@ final class LeadershipTransfers {
     private void passOnIfBehind() {
         var server = lifecycle.awaitCurrent();
         try {
-            // A member chosen by the previous leader or by an operator keeps the leadership.
-            if (server != null && !events.offer().isSwitchoverTo(server.term())) {
-                interimLeader.lead(server);
+            if (server != null) {
+                interimLeader.lead(server, events.offer().isSwitchoverTo(server.term()));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.jspecify.annotations.Nullable;
 
 /// Makes members do at once what they would do after an election timeout, so that tests need no
 /// short timeouts.
@@ -79,6 +80,12 @@ final class Elections {
 
     /// Asks a leader to step down, and returns whether the member no longer leads.
     static boolean stepDown(RatisLog log) throws InterruptedException {
+        return handOver(log, null);
+    }
+
+    /// Like [#stepDown], in favour of a successor whose backlog is not checked.
+    static boolean handOver(RatisLog log, @Nullable RatisLog successor)
+            throws InterruptedException {
         var server = Objects.requireNonNull(log.current());
         var request =
                 new TransferLeadershipRequest(
@@ -86,7 +93,9 @@ final class Elections {
                         server.peerId,
                         server.groupId,
                         AdminRequests.nextCall(),
-                        null,
+                        successor == null
+                                ? null
+                                : Objects.requireNonNull(successor.current()).peerId,
                         PATIENCE.toMillis());
         try {
             AdminRequests.await(() -> server.server().transferLeadershipAsync(request), PATIENCE);

@@ -75,6 +75,32 @@ final class InterimLeaderTest {
     }
 
     @Test
+    void theTargetOfASwitchover_passesTheLeadershipOn_ifItThenCannotApply() throws Exception {
+        try (var group =
+                LocalGroup.started(
+                        root, 3, options -> options.electionTimeout(Duration.ofSeconds(3)))) {
+            var leader = group.awaitLeader();
+            var target = group.followersOf(leader).getFirst();
+            leader.commit("first");
+            Await.until("it has applied all", () -> target.machine().has("first"));
+
+            synchronized (target.machine()) {
+                leader.commit("second");
+                leader.commit("third");
+                assertThat(Elections.handOver(leader.log(), target.log())).isTrue();
+
+                Await.until(
+                        "another member serves",
+                        () ->
+                                group.followersOf(target).stream()
+                                        .anyMatch(other ->
+                                                other.log().status().isReady()
+                                                        && other.log().offer().isPassedOn()));
+            }
+        }
+    }
+
+    @Test
     void whoIsSoonThrough_stays() {
         var spent = Duration.ofMillis(100);
 
