@@ -19,6 +19,9 @@ record Survey(List<MemberId> voters, Map<MemberId, ConditionReport> reports) {
     /// A member is clearly worse if its delay is this many times the majority's.
     static final int FACTOR = 4;
 
+    /// The most of a disk's delay that a busy processor may explain.
+    private static final long QUEUED_MILLIS_MAX = 100;
+
     private static final Duration SILENCE_MAX = Duration.ofSeconds(6);
 
     /// A port of the voter `to` that the voter `from` cannot reach, although both serve.
@@ -93,7 +96,13 @@ record Survey(List<MemberId> voters, Map<MemberId, ConditionReport> reports) {
                     case NETWORK -> of(member).getQueueMillis();
                     case SYNC, PAUSE, APPLY -> 0;
                 };
-        return value >= threshold
+        // A busy leader's threads wait for a processor while they are timed, as its successor's
+        // would.
+        long queued =
+                delay == Delay.SYNC || delay == Delay.APPLY
+                        ? Math.min(of(member).getQueueMillis(), QUEUED_MILLIS_MAX)
+                        : 0;
+        return value - queued >= threshold
                 && ofMajority(delay)
                         .filter(others -> value >= FACTOR * Math.max(usual, others))
                         .isPresent();

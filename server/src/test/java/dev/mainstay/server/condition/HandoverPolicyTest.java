@@ -74,6 +74,15 @@ class HandoverPolicyTest {
     }
 
     @Test
+    void aBusyLeader_stays_unlessItsDiskIsSlowerThanItsProcessorsExplain() {
+        reports.of(N0).setQueueMillis(300).setSyncMillis(120).setEntryMillis(40);
+        assertThat(successorsIn(100)).isEmpty();
+
+        reports.of(N0).setSyncMillis(400);
+        assertThat(successorsIn(3)).hasSize(1);
+    }
+
+    @Test
     void aLeader_stays_ifCommitsWouldStillWaitForASlowDisk() {
         reports.of(N0).setSyncMillis(1_500);
         reports.of(N1).setSyncMillis(600);
