@@ -29,6 +29,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -706,5 +707,30 @@ class SecondSiteTest implements RecoveryProgress {
         start(c);
         insert(a, "5");
         c.awaitSql(VALUES, "1,2,3,4,5");
+    }
+
+    @Test
+    void ourDriver_movesNoSessionToTheOtherSite_beforeOrAfterItsPromotion() throws Exception {
+        var a = primary(1).getFirst();
+        var b = standby(a, 1).getFirst();
+        var url =
+                "jdbc:mainstay://%s,%s/postgres?user=postgres&failoverTimeout=5"
+                        .formatted(a.member().sqlAddress(), b.member().sqlAddress());
+        try (var early = DriverManager.getConnection(url);
+                var late = DriverManager.getConnection(url)) {
+            var _ = peerCall(b, "Pause", Map.of("millis", "60000"));
+            stop(a);
+
+            assertThatThrownBy(() -> early.createStatement().execute(VALUES))
+                    .isInstanceOf(SQLException.class);
+            var _ = b.sites("Promote", Map.of("force", "true"));
+            awaitRole(List.of(b), "primary");
+            assertThatThrownBy(() -> late.createStatement().execute(VALUES))
+                    .hasMessageContaining("belongs to another cluster");
+        }
+        try (var next = DriverManager.getConnection(url)) {
+            assertThat(next.createStatement().executeUpdate("INSERT INTO t (v) VALUES ('2')"))
+                    .isOne();
+        }
     }
 }

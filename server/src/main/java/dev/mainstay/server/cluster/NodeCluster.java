@@ -8,6 +8,8 @@ import dev.mainstay.server.gateway.FormatGate;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Members;
 import dev.mainstay.server.gateway.Members.MemberReport;
+import dev.mainstay.server.group.Epochs;
+import dev.mainstay.server.group.SettingCache;
 import dev.mainstay.server.sql.commit.LostCommits;
 import dev.mainstay.sql.error.BlockingCalls;
 import dev.mainstay.sql.error.ObjectErrors;
@@ -45,6 +47,7 @@ public final class NodeCluster implements Cluster {
     private static final long EPOCH_MICROS = 946_684_800_000_000L;
 
     private final Gateway gateway;
+    private final SettingCache<Epochs> epochs;
     private final LocalNode local;
     private final MemberPoll.Transport transport;
 
@@ -80,6 +83,7 @@ public final class NodeCluster implements Cluster {
             DigestCheck digestCheck,
             LogStatistics logStatistics) {
         this.gateway = gateway;
+        epochs = new SettingCache<>(gateway::store, Epochs::of);
         this.local = local;
         this.transport = transport;
         statuses = new NodeStatuses(gateway, past);
@@ -407,6 +411,14 @@ public final class NodeCluster implements Cluster {
     @Override
     public long id() {
         return gateway.clusterId();
+    }
+
+    @Override
+    public String lineage() {
+        return id()
+                + "."
+                + epochs.get().timelineId()
+                + (gateway.isStandbyCluster() ? ".standby" : "");
     }
 
     @Override

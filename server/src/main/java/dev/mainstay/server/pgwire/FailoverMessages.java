@@ -93,7 +93,7 @@ final class FailoverMessages {
         var store = session.context().node.transactions().store();
         var addresses = cluster.sqlAddresses();
         var node = new ArrayList<String>();
-        node.add(Long.toString(cluster.id()));
+        node.add(cluster.lineage());
         node.add(Long.toString(cluster.position().term()));
         node.add(addresses.getOrDefault(cluster.self(), ""));
         node.add(store.hasLeader() ? Objects.requireNonNullElse(cluster.leaderAddress(), "") : "");

@@ -44,6 +44,12 @@ public interface Cluster {
     /// Returns the cluster's id, which never changes.
     long id();
 
+    /// Returns a text that is equal on the nodes between which a session may move. Unlike [#id], it
+    /// tells a primary from its standby, which may lack commits, also after a promotion.
+    default String lineage() {
+        return Long.toString(id());
+    }
+
     /// Allows a new member with this address to join, and returns the text that tells it where to
     /// find the cluster.
     ///
