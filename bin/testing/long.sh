@@ -27,7 +27,7 @@ long_tools() {
     kernel) echo root ip mkfs.ext4 cc ;;
     package) echo root postgres etcd curl cc ip ;;
     deployment) echo root etcd psycopg2 curl ip ;;
-    rolling | rehearsal) echo postgres git curl objcopy ;;
+    rolling | rehearsal) echo postgres git curl objcopy cc ;;
     torture | mutants | soak) echo cc ;;
     kills) echo postgres cc ;;
     large) echo postgres curl pgrep ip ;;
