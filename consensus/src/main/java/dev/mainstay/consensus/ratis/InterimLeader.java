@@ -6,6 +6,7 @@ import dev.mainstay.consensus.Peers.Fitness;
 import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
@@ -21,6 +22,9 @@ import org.slf4j.LoggerFactory;
 /// A restarted member receives new entries at once, but needs seconds to apply the old ones. If the
 /// leader dies then, the restarted member may have one entry more than the others. Only it can be
 /// elected, and nobody could write until it has applied its backlog.
+///
+/// A leader in bad condition that is not ready after an election timeout passes on too. With a slow
+/// disk it would need several further syncs, only to hand over then.
 ///
 /// Ratis transfers leadership only from a ready leader, so this class performs the last step of a
 /// transfer itself: it tells the successor to start an election. That is an ordinary election, so
@@ -69,17 +73,20 @@ final class InterimLeader {
     /// @param isChosen whether the previous leader or an operator has chosen this member, which
     ///   then has an election timeout to become ready
     void lead(RatisServer server, boolean isChosen) throws InterruptedException {
-        var grace = isChosen ? Deadline.in(electionTimeout) : Deadline.now();
+        var grace = Deadline.in(electionTimeout);
         long term = server.term();
         var pace = new ApplyRate(server);
         while (isPreparing(server, term)) {
             Thread.sleep(electionTimeout.dividedBy(CHECKS));
+            boolean isUnfit = grace.hasPassed() && server.isAvoided(server.peerId);
+            BooleanSupplier isDue =
+                    () -> (pace.takesLong() && (!isChosen || grace.hasPassed())) || isUnfit;
             var successor =
-                    isPreparing(server, term) && pace.takesLong() && grace.hasPassed()
-                            ? findSuccessor(server)
+                    isPreparing(server, term) && isDue.getAsBoolean()
+                            ? findSuccessor(server, isUnfit)
                             : null;
             // Check again, because the other members may have been slow to respond.
-            if (successor != null && pace.takesLong()) {
+            if (successor != null && isDue.getAsBoolean()) {
                 passOn(server, term, successor);
             }
         }
@@ -118,7 +125,7 @@ final class InterimLeader {
         offeringUntil = Deadline.in(electionTimeout.dividedBy(2));
         try {
             if (isPreparing(server, term) && offer(server, successor)) {
-                LOG.info("much of the log is still to be applied here: {} is to lead", successor);
+                LOG.info("this member needs long to become ready: {} is to lead", successor);
                 var _ = offeringUntil.await(POLL, () -> server.term() != term);
             }
         } finally {
@@ -143,8 +150,8 @@ final class InterimLeader {
     }
 
     /// Returns the voter that has applied most, if it has the whole log and is far ahead of this
-    /// member; else null.
-    private @Nullable RaftPeerId findSuccessor(RatisServer server) {
+    /// member; else null. If this member `isUnfit`, a voter in good condition need not be ahead.
+    private @Nullable RaftPeerId findSuccessor(RatisServer server, boolean isUnfit) {
         if (MemberLists.isAnyPreferred(server.voters())) {
             // This member would not vote for a successor of lower priority.
             return null;
@@ -154,7 +161,9 @@ final class InterimLeader {
         long most = Fitness.UNKNOWN.applied();
         for (var voter : server.voters()) {
             var member = RatisTypes.member(voter);
-            if (!voter.getId().equals(server.peerId) && hasAll(member, last)) {
+            if (!voter.getId().equals(server.peerId)
+                    && hasAll(member, last)
+                    && !(isUnfit && server.isAvoided(voter.getId()))) {
                 var said = fitness.apply(member);
                 if (!said.isDiskFull() && said.applied() > most) {
                     successor = voter.getId();
@@ -163,7 +172,7 @@ final class InterimLeader {
             }
         }
         long left = last - server.division().getInfo().getLastAppliedIndex();
-        return left > 0 && (last - most) * PART <= left ? successor : null;
+        return left > 0 && (last - most) * (isUnfit ? 1 : PART) <= left ? successor : null;
     }
 
     private boolean hasAll(Member member, long last) {

@@ -290,6 +290,10 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
         avoided = Set.copyOf(members);
     }
 
+    boolean isAvoided(RaftPeerId peer) {
+        return avoided.contains(RatisTypes.memberId(peer));
+    }
+
     /// Returns a member's priority for leading, which is the lowest while it is in bad condition.
     int priority(MemberId member) {
         return avoided.contains(member) ? Integer.MIN_VALUE : configuredPriority(member);

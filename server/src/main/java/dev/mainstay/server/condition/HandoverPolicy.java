@@ -30,6 +30,8 @@ final class HandoverPolicy {
     /// A delay that is noticeable but not serious must last up to this many times longer.
     private static final int MILD_FACTOR = 4;
 
+    private static final String SERIOUS = "serious trouble";
+
     record Handover(MemberId successor, String reason) {}
 
     private final MemberId self;
@@ -58,6 +60,11 @@ final class HandoverPolicy {
                                 survey.noticeableDelay(self)
                                         .map(delay -> delay.describe(self, survey.of(self))));
         if (!leads || reason.isEmpty()) {
+            if (survey.isWorse(self, Delay.SYNC, Delay.SYNC.serious)) {
+                // The time before an election counts, because that trouble cannot come from
+                // leading.
+                var _ = ages.hasLasted(patience, SERIOUS, attempts);
+            }
             forget(leads, elapsed);
             return null;
         }
@@ -72,7 +79,7 @@ final class HandoverPolicy {
                         || survey.seriousDelay(self).isPresent()
                         || survey.hasSlowNetwork(self);
         boolean isOverdue = ages.hasLasted(prolonged(wait, survey), "trouble", attempts);
-        if (!isOverdue && !(isSerious && ages.hasLasted(wait, "serious trouble", attempts))) {
+        if (!isOverdue && !(isSerious && ages.hasLasted(wait, SERIOUS, attempts))) {
             return null;
         }
         attempts++;

@@ -49,6 +49,15 @@ class HandoverPolicyTest {
     }
 
     @Test
+    void aMemberWhoseDiskWasSlowBeforeItLed_handsOverAtOnce() {
+        reports.of(N0).setLeading(false).setSyncMillis(900);
+        assertThat(successorsIn(3)).isEmpty();
+
+        reports.of(N0).setLeading(true);
+        assertThat(successorsIn(1)).hasSize(1);
+    }
+
+    @Test
     void aMildDelay_mustLastLonger() {
         reports.of(N0).setSyncMillis(150);
 
