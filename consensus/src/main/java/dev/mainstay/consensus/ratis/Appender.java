@@ -40,8 +40,8 @@ final class Appender extends LogAppenderBase {
     /// for a [spare follower][SpareFollowers].
     private static final long HOLD_MILLIS = 5;
 
-    /// A follower syncs each request by itself. If entries take so much longer than a heartbeat,
-    /// one large request serves it better than a pipeline of small ones.
+    /// A follower usually syncs each request by itself. If entries take so much longer than a
+    /// heartbeat, one large request serves it better than a pipeline of small ones.
     private static final long SLOW_MILLIS = 50;
 
     private static final long RETRY_MILLIS_MAX = 50;

@@ -19,7 +19,7 @@ final class Pipeline {
 
     private static final Logger LOG = LoggerFactory.getLogger(Pipeline.class);
 
-    private static final int REQUESTS_MAX = 8;
+    static final int REQUESTS_MAX = 8;
     private static final int BYTES_MAX = 16 << 10;
 
     /// A follower that lacks more entries may need some from the disk.

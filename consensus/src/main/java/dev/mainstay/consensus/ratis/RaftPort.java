@@ -15,10 +15,12 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -77,6 +79,9 @@ final class RaftPort implements RaftServerRpc {
 
     /// The interval of "still working" keepalives.
     private static final Duration WORKING_INTERVAL = Duration.ofSeconds(1);
+
+    /// After a request that took this long, the next ones are read together; see [QueuedAppends].
+    private static final Duration SLOW_APPEND = Duration.ofMillis(10);
 
     private static final Duration VOTE_TIMEOUT = Duration.ofMillis(500);
     private static final long RETRY_NANOS = 100_000_000;
@@ -222,7 +227,7 @@ final class RaftPort implements RaftServerRpc {
         connection.setSoTimeout(GREETING_MILLIS_MAX);
         var line = encryption.secureIncoming(connection);
         var in = new DataInputStream(new BufferedInputStream(line.in(), BUFFER_BYTES));
-        var caller = new Caller(connection, line.out());
+        var caller = new Caller(connection, line.out(), new ArrayDeque<>());
         var kind = WireFormat.readGreeting(in, server.getId());
         unidentified.leave(connection);
         connection.setSoTimeout(0);
@@ -236,14 +241,33 @@ final class RaftPort implements RaftServerRpc {
                     WireFormat.answer(BytesValue.of(ByteString.copyFrom(requests.report()))));
             return;
         }
-        while (true) {
-            int length = WireFormat.length(in);
-            silent.leave(connection);
-            sending.enter(connection);
-            var request = parse(kind, readRequest(in, length, caller.out), connection);
-            sending.leave(connection);
-            answer(kind, request, caller);
+        for (boolean wasSlow = false; ; ) {
+            if (caller.queued.isEmpty()) {
+                while (receive(kind, in, caller) <= SMALL_BYTES
+                        && wasSlow
+                        && hasMore(in, caller)) {}
+            }
+            var slow = Deadline.in(SLOW_APPEND);
+            answer(kind, caller.queued.remove(), caller);
+            wasSlow = kind == WireFormat.Kind.ENTRIES && slow.hasPassed();
         }
+    }
+
+    /// Adds the next request to the caller's queue, and returns its length.
+    private int receive(WireFormat.Kind kind, DataInputStream in, Caller from)
+            throws IOException, InterruptedException {
+        int length = WireFormat.length(in);
+        silent.leave(from.socket);
+        sending.enter(from.socket);
+        from.queued.add(parse(kind, readRequest(in, length, from.out), from.socket));
+        sending.leave(from.socket);
+        return length;
+    }
+
+    /// Asks the socket too, because TLS counts only the bytes that it has decrypted.
+    private static boolean hasMore(DataInputStream in, Caller from) throws IOException {
+        return from.queued.size() < Pipeline.REQUESTS_MAX
+                && (in.available() > 0 || from.socket.getInputStream().available() > 0);
     }
 
     /// Serves a [TermConnection]. Each term is read after its request has arrived.
@@ -284,7 +308,8 @@ final class RaftPort implements RaftServerRpc {
     }
 
     /// @param out the output stream of `socket`
-    private record Caller(Socket socket, OutputStream out) {}
+    /// @param queued the requests that have been read, and wait for their turn
+    private record Caller(Socket socket, OutputStream out, Queue<MessageLite> queued) {}
 
     private MessageLite parse(WireFormat.Kind kind, byte[] request, Socket from)
             throws IOException, InterruptedException {
@@ -309,13 +334,13 @@ final class RaftPort implements RaftServerRpc {
         callers.put(to.socket, from);
         requests.connected(from);
         wires.asked(to.socket, from, kind);
-        var answer = answer(kind + " " + from, request, to.out);
+        var answer = answer(kind + " " + from, request, to);
         wires.answering(to.socket, from);
         silent.enter(to.socket);
         to.out.write(answer);
     }
 
-    private byte[] answer(String asked, MessageLite request, OutputStream to)
+    private byte[] answer(String asked, MessageLite request, Caller to)
             throws IOException, InterruptedException {
         // Votes wait for the disk. A candidate that timed out sends its next request at once, and a
         // refusal would cost it a whole election.
@@ -326,9 +351,9 @@ final class RaftPort implements RaftServerRpc {
             // Otherwise a peer that times out and retries could fill this member's memory.
             return WireFormat.refusal("the last request of that kind is not answered yet");
         }
-        var given = dispatch(request).whenComplete((_, _) -> underWay.remove(asked));
+        var given = dispatch(request, to).whenComplete((_, _) -> underWay.remove(asked));
         try {
-            return WireFormat.answer(await(given, to));
+            return WireFormat.answer(await(given, to.out));
         } catch (ExecutionException e) {
             return WireFormat.refusal(String.valueOf(e.getCause()));
         }
@@ -358,10 +383,12 @@ final class RaftPort implements RaftServerRpc {
         };
     }
 
-    private CompletableFuture<? extends MessageLite> dispatch(MessageLite request) {
+    private CompletableFuture<? extends MessageLite> dispatch(MessageLite request, Caller from) {
         try {
             return switch (request) {
-                case AppendEntriesRequestProto entries -> requests.append(entries);
+                case AppendEntriesRequestProto entries ->
+                        requests.append(QueuedAppends.extend(entries, from.queued))
+                                .thenApply(reply -> QueuedAppends.limit(reply, entries));
                 // The next three wait for the disk, while this thread sends keepalives.
                 case RequestVoteRequestProto vote ->
                         UninterruptibleTask.start(() -> requests.vote(vote));

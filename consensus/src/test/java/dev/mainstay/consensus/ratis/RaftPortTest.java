@@ -8,6 +8,8 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.PeerEncryption;
 import dev.mainstay.support.Await;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -22,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -51,6 +54,8 @@ class RaftPortTest {
 
     private final List<RaftPort> ports = new ArrayList<>();
 
+    private final List<Integer> entryCounts = new CopyOnWriteArrayList<>();
+
     private RaftPort open(Answers answers) throws IOException {
         var server =
                 (RaftServer)
@@ -60,6 +65,7 @@ class RaftPortTest {
                                 (_, method, arguments) -> {
                                     if (method.getName().equals("appendEntriesAsync")) {
                                         var request = (AppendEntriesRequestProto) arguments[0];
+                                        entryCounts.add(request.getEntriesCount());
                                         return answers.to(request.getServerRequest().getCallId());
                                     }
                                     if (method.getName().equals("getId")) {
@@ -119,6 +125,40 @@ class RaftPortTest {
         var port = open(RaftPortTest::confirmed);
 
         assertThat(ask(port, 7)).isEqualTo(7);
+    }
+
+    @Test
+    void requestsThatQueueBehindASlowOne_areStoredTogether_andAcknowledgedOneByOne()
+            throws IOException {
+        var late = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
+        var port =
+                open(index ->
+                        confirmed(index + entryCounts.getLast() - 1)
+                                .thenApplyAsync(reply -> reply, late));
+        var sent = new ByteArrayOutputStream();
+        sent.write(WireFormat.greeting(WireFormat.Kind.ENTRIES, CALLED_ID));
+        for (int index = 1; index <= 5; index++) {
+            var request = request(index).toBuilder().setLeaderTerm(index < 5 ? 1 : 2);
+            request.getPreviousLogBuilder().setIndex(index - 1);
+            request.addEntriesBuilder().setIndex(index);
+            sent.write(WireFormat.request(request.build()));
+        }
+
+        var acknowledged = new ArrayList<Long>();
+        try (var socket = new Socket()) {
+            socket.connect(port.getInetSocketAddress());
+            sent.writeTo(socket.getOutputStream());
+            var in = new DataInputStream(socket.getInputStream());
+            while (acknowledged.size() < 5) {
+                var reply = WireFormat.answer(in);
+                if (reply != null) {
+                    acknowledged.add(AppendEntriesReplyProto.parseFrom(reply).getMatchIndex());
+                }
+            }
+        }
+
+        assertThat(entryCounts).containsExactly(1, 3, 2, 1, 1);
+        assertThat(acknowledged).containsExactly(1L, 2L, 3L, 4L, 5L);
     }
 
     @Test
