@@ -2,6 +2,7 @@ package dev.mainstay.consensus;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -50,6 +51,11 @@ public interface Peers {
     /// Asks `member` for its fitness. Blocks for at most the request timeout.
     default Fitness fitness(Member member) {
         return Fitness.UNKNOWN;
+    }
+
+    /// Returns whether `member` answers a call within `timeout`. Blocks.
+    default boolean isAnswering(Member member, Duration timeout) {
+        return !fitness(member).equals(Fitness.UNKNOWN);
     }
 
     /// Fetches the newest checkpoint of `leader` into the directory `into`, which may hold files of

@@ -14,10 +14,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,7 +32,8 @@ import org.slf4j.LoggerFactory;
 ///   must fail when the leader changes, because a member that is "installing" refuses every append,
 ///   even from a new leader that has all the entries it needs. The fetch itself continues for a
 ///   while and serves the new leader's request too; otherwise frequent leader changes would prevent
-///   any fetch from finishing.
+///   any fetch from finishing. It ends when its source falls silent, since the new leader may need
+///   this member for a majority.
 /// - Adoption is irreversible: the next start opens the checkpoint, which may end before what the
 ///   running state flushes afterwards. So either Ratis installs the checkpoint, or the server is
 ///   rebuilt and starts from it. Nothing is purged in between.
@@ -41,6 +44,9 @@ final class CheckpointInstaller implements AutoCloseable {
     /// How long a fetch continues after its source has lost leadership. Partial files are kept as
     /// long for another attempt, matching the time that the source keeps the checkpoint.
     private static final long DEPOSED_SECONDS = 60;
+
+    /// A deposed source counts as gone if it does not answer within this time.
+    private static final Duration SILENCE_MAX = Duration.ofSeconds(2);
 
     /// The member's operations that an install needs.
     interface Host {
@@ -294,6 +300,9 @@ final class CheckpointInstaller implements AutoCloseable {
         /// `lock`.
         private @Nullable ScheduledFuture<?> end;
 
+        /// Whether the source is no longer needed. Volatile: written by the attempt's thread.
+        private volatile boolean isFetchOver;
+
         Attempt(Member source, boolean isRenewal) {
             this.source = source;
             this.isRenewal = isRenewal;
@@ -310,10 +319,27 @@ final class CheckpointInstaller implements AutoCloseable {
             }
             boolean isDeposed = !source.id().equals(leader);
             if (isDeposed && end == null) {
-                end = timer.schedule(this::cancel, DEPOSED_SECONDS, TimeUnit.SECONDS);
+                var deposed = timer.schedule(this::cancel, DEPOSED_SECONDS, TimeUnit.SECONDS);
+                end = deposed;
+                Thread.ofVirtual().name("install-source").start(() -> watchSource(deposed));
             } else if (!isDeposed && end != null) {
                 end.cancel(false);
                 end = null;
+            }
+        }
+
+        /// Cancels the fetch if its source falls silent before `deposed` is done.
+        private void watchSource(Future<?> deposed) {
+            BooleanSupplier isOver = () -> isFetchOver || deposed.isDone();
+            var _ =
+                    Deadline.in(Duration.ofSeconds(DEPOSED_SECONDS))
+                            .awaitUninterruptibly(
+                                    SILENCE_MAX.dividedBy(4),
+                                    () ->
+                                            isOver.getAsBoolean()
+                                                    || !peers.isAnswering(source, SILENCE_MAX));
+            if (!isOver.getAsBoolean()) {
+                cancel();
             }
         }
 
@@ -358,6 +384,8 @@ final class CheckpointInstaller implements AutoCloseable {
             } catch (IOException e) {
                 failures.recordProgress(incoming);
                 throw e;
+            } finally {
+                isFetchOver = true;
             }
         }
 

@@ -223,6 +223,34 @@ class InstallTest {
         }
     }
 
+    @Test
+    void theLeaderFallsSilentDuringTheFetch_andTheMemberFetchesFromTheNext() throws Exception {
+        try (var group = start()) {
+            var leader = group.awaitLeader();
+            var away = leaveBehind(group, leader);
+            var next = group.followersOf(leader).stream().filter(n -> n != away).findFirst().get();
+            next.log().checkpoint();
+            Await.until("purged there too", () -> LogFixtures.startIndex(next) > 3);
+            var isCancelled = new CompletableFuture<Boolean>();
+            leader.beforeFetchEnds(_ -> {
+                handOver(leader, next, away);
+                group.firewall().isolate(leader.id(), List.of(next.id(), away.id()));
+                try {
+                    // A source that answers gets a minute.
+                    Thread.sleep(Duration.ofSeconds(40));
+                    isCancelled.complete(false);
+                } catch (InterruptedException _) {
+                    isCancelled.complete(true);
+                }
+            });
+
+            away.start();
+
+            assertThat(isCancelled.get(2, TimeUnit.MINUTES)).isTrue();
+            awaitSame(away, next);
+        }
+    }
+
     private static void handOver(
             LocalGroup.Node leader, LocalGroup.Node next, LocalGroup.Node witness) {
         try {

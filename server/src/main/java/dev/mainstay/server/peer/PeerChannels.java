@@ -23,6 +23,11 @@ final class PeerChannels {
         return byAddress.computeIfAbsent(address, this::open);
     }
 
+    /// Opens a connection that is not shared, and which the caller shuts down.
+    ManagedChannel openOwn(String address) {
+        return connect.apply(address);
+    }
+
     private ManagedChannel open(String address) {
         var channel = connect.apply(address);
         watch(address, channel);

@@ -169,9 +169,16 @@ public final class PeerLinks implements Peers, PeerCalls {
     }
 
     @Override
+    public boolean isAnswering(Member member, Duration timeout) {
+        return report(member, timeout).isPresent();
+    }
+
+    @Override
     public LogPosition fetchCheckpoint(Member leader, Path into)
             throws IOException, InterruptedException {
-        var stub = PeerGrpc.newBlockingStub(channels.to(leader.grpcAddress()));
+        // A shared connection is replaced when its member falls silent, and its calls then hang.
+        var channel = channels.openOwn(leader.grpcAddress());
+        var stub = PeerGrpc.newBlockingStub(channel);
         fetches.incrementAndGet();
         try {
             CheckpointFetch.FreeSpace freeSpace =
@@ -179,6 +186,7 @@ public final class PeerLinks implements Peers, PeerCalls {
             return new CheckpointFetch(stub, group, into, freeSpace).run();
         } finally {
             fetches.decrementAndGet();
+            channel.shutdownNow();
         }
     }
 
