@@ -3,6 +3,7 @@ package dev.mainstay.statemachine.storage;
 import dev.mainstay.statemachine.tuning.Thresholds;
 import dev.mainstay.support.Deadline;
 import java.lang.ref.SoftReference;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
@@ -34,6 +35,7 @@ public final class RowCache {
     private static final int PAGE_OVERHEAD = 400;
 
     private static final int HINT_BITS = Thresholds.of(10, 2);
+    private static final int NEARBY_BITS = Thresholds.of(14, 2);
     private static final int HINTED_KEY_BYTES_MAX = 128;
 
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(20);
@@ -63,6 +65,11 @@ public final class RowCache {
     private final AtomicReferenceArray<@Nullable Hint> hints =
             new AtomicReferenceArray<>(1 << HINT_BITS);
 
+    /// The page in which a key was last found, by the hash of all but the key's last byte. Keys
+    /// from a sequence thus lead to the pages of their neighbours.
+    private final AtomicReferenceArray<@Nullable WeakReference<Page>> nearby =
+            new AtomicReferenceArray<>(1 << NEARBY_BITS);
+
     /// Counts the pages that were added. It rises under the writer's lock, after each addition.
     private final AtomicLong additions = new AtomicLong();
 
@@ -80,6 +87,7 @@ public final class RowCache {
         final byte[] to;
         final long since;
         private final int weight;
+        private final WeakReference<Page> weak = new WeakReference<>(this);
 
         /// Soft, because the largest log entry needs nearly the whole heap. Null once the page is
         /// being removed. Volatile: written by the thread that removes it.
@@ -165,8 +173,26 @@ public final class RowCache {
             return pageOf(key);
         }
         long before = additions.get();
-        var page = pageOf(key);
+        var page = nearbyPageOf(key);
         hints.setRelease(PointCache.hash(key, HINT_BITS), new Hint(key.clone(), page, before));
+        return page;
+    }
+
+    /// Like [#pageOf], and faster if a neighbour of the key was read lately.
+    private @Nullable Page nearbyPageOf(byte[] key) {
+        int slot = PointCache.hash(Arrays.copyOf(key, Math.max(0, key.length - 1)), NEARBY_BITS);
+        var known = nearby.get(slot);
+        var page = known == null ? null : known.get();
+        if (page != null
+                && page.rows != null
+                && !isBefore(key, page.from)
+                && isBefore(key, page.to)) {
+            return page;
+        }
+        page = pageOf(key);
+        if (page != null) {
+            nearby.setRelease(slot, page.weak);
+        }
         return page;
     }
 

@@ -359,8 +359,7 @@ public final class SqlEngine implements Engine {
     public Execution execution(@Nullable Object[] arguments, StatementContext work) {
         var memory =
                 new StatementMemory(
-                        work.settings().limits().workMemoryBytes(),
-                        Runtime.getRuntime().maxMemory() / 8);
+                        work.settings().limits().workMemoryBytes(), StatementMemory.USUAL_CEILING);
         return new Execution(work.env(), work.transaction(), tables, arguments, memory);
     }
 

@@ -210,7 +210,7 @@ public final class AutoAnalyze {
             Relation table, CatalogView catalog, Transaction transaction, long now) {
 
         var subjects = new StatisticsSubjects(table, catalog, true);
-        var memory = new StatementMemory(0, Runtime.getRuntime().maxMemory() / 8);
+        var memory = new StatementMemory(0, StatementMemory.USUAL_CEILING);
         // An environment that has refused one call refuses all, so each expression gets its own.
         var compiled =
                 subjects.compile(() ->

@@ -10,6 +10,8 @@ import dev.mainstay.statemachine.tuning.Thresholds;
 /// statement.
 public final class StatementMemory {
 
+    public static final long USUAL_CEILING = Runtime.getRuntime().maxMemory() / 8;
+
     private static final long KILOBYTE = 1024;
 
     private final long work;
@@ -25,7 +27,7 @@ public final class StatementMemory {
 
     /// Creates the budget from `work_mem` as SHOW prints it. The ceiling is an eighth of the heap.
     public static StatementMemory of(String workMem) {
-        return new StatementMemory(bytes(workMem), Runtime.getRuntime().maxMemory() / 8);
+        return new StatementMemory(bytes(workMem), USUAL_CEILING);
     }
 
     public long work() {

@@ -96,7 +96,7 @@ public final class DescriptorAnalyzer implements TableRules, DomainConstraints {
                         table, simplified(virtualColumns(catalog, table).expand(analyzed)));
         // A row filter calls only immutable built-in functions, so it needs no transaction and
         // opens nothing.
-        var memory = new StatementMemory(0, Runtime.getRuntime().maxMemory() / 8);
+        var memory = new StatementMemory(0, StatementMemory.USUAL_CEILING);
         var test =
                 Evaluators.compile(
                         condition,
@@ -119,7 +119,7 @@ public final class DescriptorAnalyzer implements TableRules, DomainConstraints {
                         new SessionPlanContext(env, tables));
         var transaction = env.session().current().transaction();
         return row -> {
-            var memory = new StatementMemory(POLICY_MEMORY, Runtime.getRuntime().maxMemory() / 8);
+            var memory = new StatementMemory(POLICY_MEMORY, StatementMemory.USUAL_CEILING);
             try (var execution = new Execution(env, transaction, tables, row, memory);
                     var rows = Executor.open(plan, execution)) {
                 return rows.next() != null;

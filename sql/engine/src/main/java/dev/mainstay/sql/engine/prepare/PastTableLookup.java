@@ -80,7 +80,7 @@ public final class PastTableLookup implements PastTables {
         if (ExprTree.contains(point, this::isVolatileRoutine)) {
             throw SqlException.unsupported("a volatile user-defined function in FOR SYSTEM_TIME");
         }
-        var memory = new StatementMemory(MEMORY, Runtime.getRuntime().maxMemory() / 8);
+        var memory = new StatementMemory(MEMORY, StatementMemory.USUAL_CEILING);
         var values = arguments == null ? new @Nullable Object[0] : arguments;
         try (var execution = new Execution(env, work.transaction(), tables, values, memory)) {
             var value =

@@ -208,7 +208,7 @@ public final class SessionPlanContext implements PlanContext {
                             null,
                             tables,
                             NO_ARGUMENTS,
-                            new StatementMemory(MEMORY, Runtime.getRuntime().maxMemory() / 8));
+                            new StatementMemory(MEMORY, StatementMemory.USUAL_CEILING));
             execution = shared;
         }
         return shared;

@@ -95,7 +95,7 @@ public record RangeServer(
             AtomicBoolean isLate) {
         long statementMicros = in.int64();
         var memory =
-                new StatementMemory(in.int64(), Runtime.getRuntime().maxMemory() / 8)
+                new StatementMemory(in.int64(), StatementMemory.USUAL_CEILING)
                         .share(ParallelWorkers.processors());
         int parameters = in.int32();
         var plan = PortableRows.decode(in.blob());

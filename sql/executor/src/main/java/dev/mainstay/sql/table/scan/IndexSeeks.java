@@ -61,14 +61,16 @@ final class IndexSeeks {
         int count = plan.keys().size();
         isOutdated = KeyVersions.isOutdated(plan.index(), execution.catalog());
         evaluators = new Evaluator[count + plan.range().size()][];
+        boolean skips = false;
         for (int i = 0; i < evaluators.length; i++) {
             var condition = i < count ? plan.keys().get(i) : plan.range().get(i - count);
+            skips |= i < count && condition instanceof IndexCondition.Skip;
             evaluators[i] = Evaluators.compile(condition.expressions(), execution);
         }
         choices = new byte[count][][];
         chosen = new int[count];
         decoded =
-                plan.keys().stream().anyMatch(IndexCondition.Skip.class::isInstance)
+                skips
                         ? EntryColumns.of(
                                         source.layout().table(), keys.index(), execution.catalog())
                                 .ofIndex()
