@@ -29,7 +29,9 @@ public final class IntentSchedule {
         for (var command : entry) {
             moving += movesIntents(command) ? 1 : 0;
         }
-        isShared = moving > 1 && GroupFormat.parse(stored.setting(GroupFormat.SETTING)) >= SHARING_FORMAT;
+        isShared =
+                moving > 1
+                        && GroupFormat.parse(stored.setting(GroupFormat.SETTING)) >= SHARING_FORMAT;
     }
 
     /// Returns the indexes of the entry's commands in the order of execution.
@@ -53,9 +55,11 @@ public final class IntentSchedule {
             return isFirst;
         }
         return switch (command) {
-            case StageIntents part -> !intents.hasStaged(part.txn()) && tryCharge(part.intents().size());
+            case StageIntents part ->
+                    !intents.hasStaged(part.txn()) && tryCharge(part.intents().size());
             case FoldIntents fold -> tryCharge(fold.keys());
-            case CommitIntents last -> !intents.hasStaged(last.txn()) && !intents.touchesNewlyCommitted(last.commit());
+            case CommitIntents last ->
+                    !intents.hasStaged(last.txn()) && !intents.touchesNewlyCommitted(last.commit());
             default -> true;
         };
     }

@@ -176,7 +176,8 @@ final class IntentCommands {
         return gateway.store().intentSets().stream().filter(IntentSet::isCommitted).toList();
     }
 
-    /// Returns how many transactions are folded at a time. Half of an entry is left for staging.
+    /// Returns how many transactions are folded at a time: one, unless the thresholds make a fold
+    /// so small that several fit into half of an entry.
     private int foldsPerEntry() {
         return canShareEntries.getAsBoolean() ? Math.max(1, ALL_KEYS / 2 / FOLD_KEYS) : 1;
     }
