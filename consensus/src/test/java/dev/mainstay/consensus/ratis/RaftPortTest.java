@@ -206,6 +206,7 @@ class RaftPortTest {
         var address = "127.0.0.1:" + port.getInetSocketAddress().getPort();
         var request = request(7).toBuilder();
         request.addEntriesBuilder()
+                .setIndex(7)
                 .getStateMachineLogEntryBuilder()
                 .setLogData(ByteString.copyFrom(new byte[2 << 20]));
         try (var connection =
