@@ -52,7 +52,7 @@ release_simulation() {
   # a checkpoint on a slow disk, a leader that applies slowly, switchovers to members that turn slow,
   # queues of large transactions and of appends, and the fetch of a checkpoint after a partition.
   local seed
-  for seed in 10124 30395 42229 43028 44096 47011 47147 47385 47437 47649 47946; do check jepsen/simulate --seed $seed; done
+  for seed in 10124 30395 42229 43028 44096 47011 47147 47385 47437 47649 47946 48245; do check jepsen/simulate --seed $seed; done
 }
 
 release_torture() {

@@ -93,7 +93,7 @@ public final class Transaction {
         this.heapLimit = heapLimit;
         buffer = new WriteBuffer(temp, heapLimit);
         this.session = session;
-        this.locks = new OwnedLocks(owners, session.processId(), false, session::deadlockMillis);
+        this.locks = session.beginTransaction(owners);
         number = new TransactionId(store, ids::begin, locks::guardedId);
         this.isolation = isolation;
         this.isReadOnly = isReadOnly;
@@ -497,7 +497,7 @@ public final class Transaction {
     /// Releases the locks, closes the snapshots and deletes the temporary files.
     void end() {
         Interrupts.hold(() -> {
-            locks.release();
+            session.endTransaction(locks);
             number.end();
         });
         privateRanges.end();

@@ -22,6 +22,7 @@ import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.support.Await;
 import dev.mainstay.support.Deadline;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -182,6 +183,42 @@ class LeaderLocksTest {
         assertThat(isFree(follower, ROW)).isTrue();
         assertFails(leader, locker);
         assertFails(leader, idle);
+    }
+
+    @Test
+    void aRetryAfterALossOfLocks_goesBeforeLaterWaiters_once() throws Exception {
+        var session = leader.newSession(1, DatabaseKeys.FIRST);
+        var lost = leader.begin(Isolation.READ_COMMITTED, false, 0, session);
+        lost.keyLocks().lock(ROW, RowLockMode.UPDATE, LockWait.BLOCK);
+        failOver();
+        assertThat(isFree(follower, ROW)).isTrue();
+        assertFails(leader, lost);
+
+        assertThat(overtakes(session)).isTrue();
+        assertThat(overtakes(session)).isFalse();
+    }
+
+    /// Returns whether a session's next transaction gets a row before one that has asked earlier.
+    private boolean overtakes(SessionLocks session) throws InterruptedException {
+        var holder = begin(follower);
+        holder.keyLocks().lock(ROW, RowLockMode.UPDATE, LockWait.BLOCK);
+        var next = leader.begin(Isolation.READ_COMMITTED, false, 0, session);
+        var winner = new CompletableFuture<Transaction>();
+        var threads = new ArrayList<Thread>();
+        for (var waiter : List.of(begin(leader), next)) {
+            threads.add(
+                    Thread.startVirtualThread(() -> {
+                        waiter.keyLocks().lock(ROW, RowLockMode.UPDATE, LockWait.BLOCK);
+                        winner.complete(waiter);
+                        leader.rollback(waiter);
+                    }));
+            Await.until(() -> waiter.locks().awaited() != null);
+        }
+        follower.rollback(holder);
+        for (var thread : threads) {
+            thread.join();
+        }
+        return next.equals(winner.getNow(holder));
     }
 
     /// Lets a third node lead after the second.

@@ -38,6 +38,13 @@ final class LockKeeper {
     /// The id of the load if the transaction stores rows ahead of its commit, else 0.
     long announced;
 
+    /// When the first request was made, by [System#nanoTime]; null before. The session's thread
+    /// only, like the next field.
+    @Nullable Long firstAsked;
+
+    /// The [#firstAsked] of the transaction that this one probably retries, or null.
+    @Nullable Long retriedSince;
+
     /// Volatile, like the next two: written under `mutex` or by a canceller, read by any thread.
     private volatile @Nullable LockOwner owner;
 
@@ -86,11 +93,14 @@ final class LockKeeper {
     /// seconds.
     <T> T atLeader(Function<LockOwner, T> work) {
         var retry = new LeaderRetry();
-        long began = System.nanoTime();
+        long began = retriedSince != null ? retriedSince : System.nanoTime();
+        if (firstAsked == null) {
+            firstAsked = began;
+        }
         for (boolean isRepeated = false; ; isRepeated = true) {
             try {
                 var present = currentOwner();
-                present.setFirstAsked(isRepeated ? began : null);
+                present.setFirstAsked(isRepeated || retriedSince != null ? began : null);
                 return work.apply(present);
             } catch (LostException _) {
                 retry.pause(isCancelled);

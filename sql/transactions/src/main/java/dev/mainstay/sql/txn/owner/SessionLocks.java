@@ -54,6 +54,9 @@ public final class SessionLocks {
 
     private long deadlockMillis = LockOwner.DEFAULT_DEADLOCK_MILLIS;
 
+    /// When the last transaction with locks first asked for one, if it has lost them; else null.
+    private @Nullable Long lostSince;
+
     /// The name of an advisory lock: one 64-bit number, or a pair of 32-bit numbers.
     public record Name(long number, boolean isPair) {
         private Key key(int database) {
@@ -91,6 +94,23 @@ public final class SessionLocks {
 
     public long deadlockMillis() {
         return deadlockMillis;
+    }
+
+    /// Returns the locks of a new transaction. After a loss of locks, the client's retry keeps the
+    /// lost transaction's place among the waiters for a row, and does not queue a second time.
+    public OwnedLocks beginTransaction(LocalLockOwners owners) {
+        var locks = new OwnedLocks(owners, processId, false, this::deadlockMillis);
+        locks.keeper.retriedSince = lostSince;
+        return locks;
+    }
+
+    /// Releases the locks of [#beginTransaction].
+    public void endTransaction(OwnedLocks locks) {
+        if (locks.keeper.firstAsked != null) {
+            lostSince = locks.hasLost() ? locks.keeper.firstAsked : null;
+            locks.keeper.firstAsked = null;
+        }
+        locks.release();
     }
 
     /// Releases the locks of `TablesInUse.lockForSession`.
