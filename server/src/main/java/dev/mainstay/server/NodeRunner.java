@@ -24,11 +24,15 @@ final class NodeRunner implements AutoCloseable {
     /// Volatile: written by the thread that restarts the node.
     private volatile Deadline lingersUntil = Deadline.now();
 
+    /// Volatile: true from the beginning of a close until the next start.
+    private volatile boolean isClosed;
+
     NodeRunner(NodeConfig config) {
         this.config = config;
     }
 
     synchronized MemberId start() throws IOException, CannotStartException {
+        isClosed = false;
         var started =
                 Node.start(config, () -> Thread.ofPlatform().name("restart").start(this::restart));
         node = started;
@@ -38,10 +42,10 @@ final class NodeRunner implements AutoCloseable {
     private synchronized void restart() {
         if (node != null) {
             lingersUntil = Deadline.in(LINGER);
-            close();
             try {
+                close();
                 var _ = start();
-            } catch (IOException | CannotStartException | RuntimeException e) {
+            } catch (IOException | CannotStartException | RuntimeException | Error e) {
                 Halt.now("cannot start in the new role: " + e.getMessage(), e);
             }
         }
@@ -49,12 +53,14 @@ final class NodeRunner implements AutoCloseable {
 
     /// Returns whether a thread has died only because the node that it worked for was just closed.
     boolean isLeftOver(Throwable failure) {
-        return !lingersUntil.hasPassed() && failure instanceof RejectedExecutionException;
+        return isClosed
+                || (!lingersUntil.hasPassed() && failure instanceof RejectedExecutionException);
     }
 
     @Override
     public synchronized void close() {
         if (node != null) {
+            isClosed = true;
             node.close();
             node = null;
         }

@@ -222,7 +222,8 @@ final class HealthMonitor implements AutoCloseable {
             return;
         }
         if (ExitUtils.isTerminated()) {
-            // Ratis tried to exit the process, which RatisServer prevents so that we can report the
+            // Ratis tried to exit the process, which RatisThreads prevents so that we can report
+            // the
             // reason.
             actions.failed("Raft has failed: " + ExitUtils.getFirstExitException());
             return;

@@ -42,7 +42,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.apache.ratis.util.ExitUtils;
 import org.jspecify.annotations.Nullable;
 
 /// The [ReplicatedLog] on Apache Ratis. It creates and connects all components of this package.
@@ -137,9 +136,6 @@ public final class RatisLog implements ReplicatedLog {
             Peers peers,
             EntryClock clock)
             throws CannotStartException {
-        // Ratis remembers an attempted exit process-wide, and an earlier log's failure must not
-        // count for this one.
-        ExitUtils.clear();
         return start(
                 new RatisServer.Plan(settings, identity, machine, TestHooks.NONE),
                 listener,

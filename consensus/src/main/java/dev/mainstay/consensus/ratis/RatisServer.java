@@ -148,9 +148,7 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
     /// Starts a server, and returns once the member takes part in the group or waits to be added.
     static RatisServer start(Plan plan, ApplyBridge.Events events, MainstayRpc.Hooks hooks)
             throws CannotStartException {
-        // Otherwise Ratis could exit the process without our error message, for example if the port
-        // is taken (GrpcServicesImpl).
-        ExitUtils.disableSystemExit();
+        RatisThreads.preventExit();
         RaftServer server = null;
         try {
             RatisInternals.resolve();
@@ -162,9 +160,11 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
                     plan.identity().logDirectory(),
                     adopted.syncedBy(plan.machine().durable().index()));
             var first = lastApplied(plan);
-            server = build(plan, first, events, hooks);
+            var threads = new RatisThreads(events);
+            server = build(plan, first, events, hooks, threads);
             server.start();
             var division = server.getDivision(plan.groupId());
+            threads.started(division);
             CandidateTimeout.install(division);
             // The member may have stopped during its promotion.
             new ReplicaRole(division).follow();
@@ -178,7 +178,11 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
     }
 
     private static RaftServer build(
-            Plan plan, List<RaftPeer> first, ApplyBridge.Events events, MainstayRpc.Hooks hooks)
+            Plan plan,
+            List<RaftPeer> first,
+            ApplyBridge.Events events,
+            MainstayRpc.Hooks hooks,
+            RatisThreads threads)
             throws IOException {
         var parameters = new Parameters();
         parameters.put(MainstayRpc.HOOKS, hooks, MainstayRpc.Hooks.class);
@@ -199,6 +203,7 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
                                 plan.identity().raftDirectory(),
                                 plan.testHooks().properties()))
                 .setParameters(parameters)
+                .setThreadGroup(threads)
                 // An interrupted first start leaves empty directories, which RECOVER formats.
                 .setOption(
                         Files.exists(plan.identity().logDirectory())

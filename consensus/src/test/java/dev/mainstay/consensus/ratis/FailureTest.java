@@ -28,6 +28,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
+import org.apache.ratis.util.Daemon;
+import org.apache.ratis.util.ExitUtils;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -152,6 +154,52 @@ class FailureTest {
                     .notifyLogFailed(new IOException("EIO"), null);
 
             assertThat(leader.heard().failure()).contains("cannot write the log");
+        }
+    }
+
+    @Test
+    void exceptionInAThreadOfRatis_isAFailureAtOnce() throws Exception {
+        try (var group = LocalGroup.started(root, 1)) {
+            var leader = group.awaitLeader();
+
+            throwInThreadOf(Objects.requireNonNull(leader.log().current()));
+
+            assertThat(leader.heard().failure()).contains("Raft's thread events has failed");
+        }
+    }
+
+    @Test
+    void exceptionInAThreadOfAClosedServer_isNoFailure() throws Exception {
+        try (var group = LocalGroup.started(root, 1)) {
+            var leader = group.awaitLeader();
+            var server = Objects.requireNonNull(leader.log().current());
+            server.close();
+
+            throwInThreadOf(server);
+
+            assertThat(leader.heard().failure()).isEmpty();
+            assertThat(ExitUtils.isTerminated()).isFalse();
+        }
+    }
+
+    private static void throwInThreadOf(RatisServer server) throws InterruptedException {
+        var thread =
+                Daemon.newBuilder()
+                        .setName("events")
+                        .setThreadGroup(server.division().getThreadGroup())
+                        .setRunnable(() -> {
+                            throw new IllegalStateException("the log is closed");
+                        })
+                        .build();
+        thread.start();
+        thread.join();
+    }
+
+    @Test
+    void start_leavesUncaughtExceptionsToTheProgram() throws Exception {
+        try (var _ = LocalGroup.started(root, 1)) {
+            assertThat(String.valueOf(Thread.getDefaultUncaughtExceptionHandler()))
+                    .doesNotContain("org.apache.ratis");
         }
     }
 

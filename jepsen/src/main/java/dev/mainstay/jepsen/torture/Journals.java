@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /// Saves the nodes' logs with the run, and searches them for messages that should never appear.
 public final class Journals {
@@ -117,8 +118,14 @@ public final class Journals {
         var bad = BAD.matcher(message);
         if (found.size() < LINES_MAX && bad.find() && !isAllowed(before, message)) {
             var line = message.lastIndexOf('\n', bad.start()) + 1;
-            found.add(
-                    node + ": " + shortened(message.substring(line, message.indexOf('\n', line))));
+            // The next lines of a message are its exception and the place that threw it.
+            var shown =
+                    message.substring(line)
+                            .lines()
+                            .limit(3)
+                            .map(String::strip)
+                            .map(Journals::shortened);
+            found.add(node + ": " + shown.collect(Collectors.joining(" | ")));
         }
     }
 
