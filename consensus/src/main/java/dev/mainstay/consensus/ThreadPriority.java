@@ -46,31 +46,47 @@ public final class ThreadPriority {
 
     /// Raises the priority of the calling thread, a platform thread that calls this once.
     public static void tryRaise() {
-        tryRaise(CALLING_THREAD);
+        tryRaise(CALLING_THREAD, SCHED_RESET_ON_FORK);
     }
 
-    /// Raises the priority of the JVM's first compiler. Called once, when a node's process starts.
+    /// Raises the priority of the JVM's first compiler, and of the threads that work while the JVM
+    /// pauses. Called once, when a node's process starts.
+    ///
     /// A node that is busy from its first second would otherwise interpret its code for minutes,
-    /// and stay busy for that very reason.
-    public static void tryRaiseCompiler() {
+    /// and stay busy for that very reason. Beside busy processes, a short garbage collection would
+    /// outlast the election timeout. The JVM starts further collector threads from its VM thread,
+    /// whose priority they inherit.
+    public static void tryRaiseJvm() {
         try (var threads = Files.newDirectoryStream(Path.of("/proc/self/task"))) {
             for (var thread : threads) {
-                if (Files.readString(thread.resolve("comm")).startsWith("C1 Compiler")) {
-                    tryRaise(Integer.parseInt(thread.getFileName().toString()));
-                    return;
+                var name = nameOf(thread);
+                int id = Integer.parseInt(thread.getFileName().toString());
+                if (name.startsWith("C1 Compiler")) {
+                    tryRaise(id, SCHED_RESET_ON_FORK);
+                } else if (name.startsWith("VM Thread") || name.startsWith("GC Thread")) {
+                    tryRaise(id, 0);
                 }
             }
         } catch (IOException e) {
-            LOG.debug("the compiler keeps its priority", e);
+            LOG.debug("the JVM's threads keep their priority", e);
         }
     }
 
-    private static void tryRaise(int thread) {
+    /// Returns an empty name if the thread has ended.
+    private static String nameOf(Path thread) {
+        try {
+            return Files.readString(thread.resolve("comm"));
+        } catch (IOException _) {
+            return "";
+        }
+    }
+
+    private static void tryRaise(int thread, int policyFlags) {
         if (!System.getProperty("os.name").equals("Linux")) {
             return;
         }
         try (var arena = Arena.ofConfined()) {
-            int policy = (int) Libc.GET_POLICY.invokeExact(thread) | SCHED_RESET_ON_FORK;
+            int policy = (int) Libc.GET_POLICY.invokeExact(thread) | policyFlags;
             if ((int) Libc.SET_POLICY.invokeExact(thread, policy, arena.allocate(JAVA_INT)) == 0) {
                 int nice = (int) Libc.GET_NICE.invokeExact(PRIO_PROCESS, thread);
                 var _ = (int) Libc.SET_NICE.invokeExact(PRIO_PROCESS, thread, nice + NICE_CHANGE);

@@ -30,14 +30,18 @@ class ThreadPriorityTest {
     }
 
     @Test
-    void theFirstCompiler_getsThatPriorityToo() throws IOException {
-        ThreadPriority.tryRaiseCompiler();
+    void theFirstCompilerAndTheCollector_getThatPriorityToo() throws IOException {
+        ThreadPriority.tryRaiseJvm();
 
-        try (var threads =
-                Files.newDirectoryStream(
-                        Path.of("/proc/self/task"),
-                        thread -> Files.readString(thread.resolve("comm")).startsWith("C1 "))) {
-            assertThat(niceValue(threads.iterator().next())).isEqualTo(allowedNiceValue());
+        for (var name : List.of("C1 ", "VM Thread")) {
+            try (var threads =
+                    Files.newDirectoryStream(
+                            Path.of("/proc/self/task"),
+                            thread -> Files.readString(thread.resolve("comm")).startsWith(name))) {
+                assertThat(niceValue(threads.iterator().next()))
+                        .as(name)
+                        .isEqualTo(allowedNiceValue());
+            }
         }
     }
 

@@ -4,6 +4,7 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import dev.mainstay.consensus.ThreadPriority;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -49,6 +50,8 @@ final class SyncProbe implements AutoCloseable {
     }
 
     private void run(TestHooks.Disk disk, Path path) {
+        // A wait for a processor would count as a slow disk, and depose a leader that is only busy.
+        ThreadPriority.tryRaise();
         try {
             while (true) {
                 try (var file = FileChannel.open(path, CREATE, WRITE, DELETE_ON_CLOSE)) {

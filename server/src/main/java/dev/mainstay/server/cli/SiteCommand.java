@@ -67,7 +67,16 @@ final class SiteCommand {
                     "epoch        %s of the database %s"
                             .formatted(status.get("epoch"), status.get("database")));
         }
-        return isLive && !"fenced".equals(status.get("role")) ? 0 : NodeReport.DEGRADED;
+        boolean isFenced = "fenced".equals(status.get("role"));
+        if (isFenced) {
+            Terminal.print(
+"""
+This cluster takes no writes. ha.health says who has taken over.
+To make it the standby of a promoted site: mainstay site follow ADDRESS
+If no other cluster has taken over: mainstay site resume\
+""");
+        }
+        return isLive && !isFenced ? 0 : NodeReport.DEGRADED;
     }
 
     @Command(

@@ -164,9 +164,9 @@ public final class SimulateCommand implements Callable<Integer> {
             }
         }
         out.printf(
-                "%s: %d seeds, %d simulated seconds, %d changes of leader, digest %016x%n",
+                "%s: %s, %d simulated seconds, %d changes of leader, digest %016x%n",
                 problems.isEmpty() ? "VALID" : "INVALID (" + String.join("; ", problems) + ")",
-                seeds,
+                seeds == 1 ? "1 seed" : seeds + " seeds",
                 TimeUnit.NANOSECONDS.toSeconds(nanos),
                 leaderChanges,
                 digest);
