@@ -53,8 +53,10 @@ final class NodeRunner implements AutoCloseable {
 
     /// Returns whether a thread has died only because the node that it worked for was just closed.
     boolean isLeftOver(Throwable failure) {
-        return isClosed
-                || (!lingersUntil.hasPassed() && failure instanceof RejectedExecutionException);
+        if (failure instanceof RejectedExecutionException) {
+            return isClosed || !lingersUntil.hasPassed();
+        }
+        return isClosed && failure instanceof IllegalStateException;
     }
 
     @Override

@@ -27,10 +27,12 @@ final class RatisThreads extends ThreadGroup {
     /// Keeps Ratis from exiting the process without our error message, and forgets an earlier
     /// server's attempt, which Ratis remembers for the whole process.
     static synchronized void preventExit() {
-        // The first use of ExitUtils replaces the program's handler.
+        // The first use of ExitUtils installs a handler, which may stay if the program has none.
         var handler = Thread.getDefaultUncaughtExceptionHandler();
         ExitUtils.disableSystemExit();
-        Thread.setDefaultUncaughtExceptionHandler(handler);
+        if (handler != null) {
+            Thread.setDefaultUncaughtExceptionHandler(handler);
+        }
         ExitUtils.clear();
     }
 
@@ -43,7 +45,7 @@ final class RatisThreads extends ThreadGroup {
         var member = division;
         if (!(thread instanceof Daemon)) {
             // A thread of ours inherits this group if one of Ratis has created it.
-            super.uncaughtException(thread, failure);
+            Thread.getDefaultUncaughtExceptionHandler().uncaughtException(thread, failure);
         } else if (member != null && !member.getInfo().isAlive()) {
             LOG.info("{} has ended with its server: {}", thread.getName(), failure.toString());
         } else {

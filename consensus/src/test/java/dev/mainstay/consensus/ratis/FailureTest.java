@@ -13,11 +13,16 @@ import dev.mainstay.consensus.ProposalFailure;
 import dev.mainstay.support.Await;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -33,6 +38,7 @@ import org.apache.ratis.util.ExitUtils;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.Logger;
 
 /// A member that can no longer be trusted reports its failure, and a vote is durable.
 class FailureTest {
@@ -196,10 +202,23 @@ class FailureTest {
     }
 
     @Test
-    void start_leavesUncaughtExceptionsToTheProgram() throws Exception {
-        try (var _ = LocalGroup.started(root, 1)) {
-            assertThat(String.valueOf(Thread.getDefaultUncaughtExceptionHandler()))
-                    .doesNotContain("org.apache.ratis");
+    void firstUseOfRatis_leavesUncaughtExceptionsToTheProgram() throws Throwable {
+        var path = new ArrayList<URL>();
+        for (var type : List.of(RatisThreads.class, ExitUtils.class, Logger.class)) {
+            path.add(type.getProtectionDomain().getCodeSource().getLocation());
+        }
+        var before = Thread.getDefaultUncaughtExceptionHandler();
+        Thread.UncaughtExceptionHandler own = (_, failure) -> failure.printStackTrace();
+        Thread.setDefaultUncaughtExceptionHandler(own);
+        try (var loader = new URLClassLoader(path.toArray(URL[]::new), null)) {
+            var threads = loader.loadClass(RatisThreads.class.getName());
+            MethodHandles.privateLookupIn(threads, MethodHandles.lookup())
+                    .findStatic(threads, "preventExit", MethodType.methodType(void.class))
+                    .invoke();
+
+            assertThat(Thread.getDefaultUncaughtExceptionHandler()).isSameAs(own);
+        } finally {
+            Thread.setDefaultUncaughtExceptionHandler(before);
         }
     }
 

@@ -148,13 +148,16 @@ final class Incidents {
 
     private void switchSites() throws Exception {
         var host = sites.standby().get(random.nextInt(Sites.ZONES));
-        incident(
+        timeline.step(
                 "switch to the site of " + host.name(),
                 Effect.SWITCHES_SITES,
                 () -> {
                     timeline.say(host.command("site", "switchover").replace('\n', ' '));
                     sites.noteSwitch();
+                    sites.awaitHealth();
                 });
+        // The pools still find broken connections, but the waits count again.
+        incident("reconnect to the site of " + host.name(), Effect.DISTURBS_NODES, () -> {});
     }
 
     private void slowDisk(Host host, boolean hangs) throws Exception {

@@ -54,8 +54,8 @@ public final class SubscriptionLauncher implements AutoCloseable {
         for (var subscription : wanted) {
             if (!workers.containsKey(subscription.oid())) {
                 var worker = new SubscriptionWorker(sessions, subscription);
-                workers.put(subscription.oid(), worker);
                 worker.start();
+                workers.put(subscription.oid(), worker);
             }
         }
         failing = all.isEmpty() ? 0 : countFailing(all);

@@ -67,9 +67,14 @@ public final class Journal {
     }
 
     /// Ends the process at once, with `line` as the journal's last line. Nothing is closed, no
-    /// shutdown hook runs, and nothing is logged after it.
-    public static void fatal(int exitCode, String line, @Nullable Throwable cause) {
-        haltSoon(exitCode);
+    /// shutdown hook runs, and nothing is logged after it. A later caller waits for the end, so
+    /// that the first reason is the one that the operator reads.
+    public static synchronized void fatal(int exitCode, String line, @Nullable Throwable cause) {
+        try {
+            haltSoon(exitCode);
+        } catch (OutOfMemoryError _) {
+            // The system has no thread left, which may be the reason for this call.
+        }
         try {
             stop();
             var trace = new StringWriter();

@@ -49,14 +49,21 @@ final class SimulatedThread {
         try {
             visible.run();
         } catch (Throwable e) {
-            var own = visible.getUncaughtExceptionHandler();
-            (own == null || own instanceof ThreadGroup ? process.uncaughtHandler : own)
-                    .uncaughtException(visible, e);
+            uncaughtHandler().uncaughtException(visible, e);
         } finally {
             process.threads.remove(visible.threadId());
             process.endedThreads.add(visible.threadId());
             end.countDown();
         }
+    }
+
+    /// Skips the JDK's thread groups, which would ask the handler of the real process.
+    private Thread.UncaughtExceptionHandler uncaughtHandler() {
+        var handler = visible.getUncaughtExceptionHandler();
+        while (handler instanceof ThreadGroup group && group.getClass() == ThreadGroup.class) {
+            handler = group.getParent();
+        }
+        return handler == null ? process.uncaughtHandler : handler;
     }
 
     private void submit(Runnable continuation) {

@@ -123,6 +123,11 @@ public final class Threads {
         SimulatedProcess.current().uncaughtHandler = handler;
     }
 
+    @Replaces(THREAD)
+    public static Thread.UncaughtExceptionHandler getDefaultUncaughtExceptionHandler() {
+        return SimulatedProcess.current().uncaughtHandler;
+    }
+
     @Replaces(value = LOCK_SUPPORT, scope = APPLICATION_CALLS)
     public static void unpark(@Nullable Thread thread) {
         find(thread).ifPresent(found -> LockSupport.unpark(found.virtual));
