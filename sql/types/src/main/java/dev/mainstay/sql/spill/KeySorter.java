@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ByteBufferBackingArray") // all buffers come from `allocate`
 public final class KeySorter implements AutoCloseable {
     private static final int BLOCK_BYTES = Thresholds.of(1 << 16, 64);
-    private static final int BLOCK_BYTES_MIN = Thresholds.of(1 << 13, 16);
+    private static final int BLOCK_BYTES_MIN = BLOCK_BYTES / 8;
 
     /// Merging fewer runs at a time would take too many passes, however little memory there is.
     private static final int FAN_IN_MIN = 6;

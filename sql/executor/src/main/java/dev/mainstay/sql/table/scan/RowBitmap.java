@@ -11,7 +11,7 @@ final class RowBitmap {
 
     private static final int BITS_PER_ROW = 64;
     private static final int BITS_MIN = Thresholds.of(1 << 14, 8);
-    private static final int BITS_MAX = Thresholds.of(1 << 25, 8);
+    private static final int BITS_MAX = Thresholds.of(1 << 25, BITS_MIN);
 
     private final BitSet bits;
     private final int size;
