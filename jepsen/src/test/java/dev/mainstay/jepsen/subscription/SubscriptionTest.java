@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.jepsen.cluster.MainstayCluster;
 import dev.mainstay.jepsen.cluster.PostgresServers;
+import dev.mainstay.jepsen.cluster.link.LinkTable;
+import dev.mainstay.jepsen.cluster.link.Relays;
 import dev.mainstay.support.Needs;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -447,5 +450,40 @@ class SubscriptionTest {
                     .contains("stays on the publisher");
         }
         catchUp();
+    }
+
+    @Test
+    @Tag("long")
+    @Tag("release")
+    void aCopy_waitsForABusyPublisher_andLeavesASilentOne() throws Exception {
+        var links = new LinkTable(2, 0);
+        source.run("create publication p for table marker");
+        try (var _ = Relays.open(links, _ -> List.of(source.port()));
+                var writer = source.connect()) {
+            target.run("alter system set wal_receiver_timeout = '1s'");
+            target.run(
+                    "create subscription %s connection '%s host=%s,127.0.0.1 connect_timeout=2' publication p with (enabled = false)"
+                            .formatted(
+                                    name,
+                                    source.connInfo(),
+                                    Relays.address(0, 1).getHostAddress()));
+            writer.run("begin; update marker set n = 7");
+            target.run("alter subscription " + name + " enable");
+            source.await(
+"""
+select count(*) from pg_stat_activity where backend_type = 'walsender'
+and wait_event_type = 'Lock' and backend_start < now() - interval '4 s'\
+""",
+                    "1");
+
+            links.cut(0, 1);
+            links.cut(1, 0);
+            writer.run("commit");
+
+            target.await("table marker", "7");
+            target.run("drop subscription " + name);
+        } finally {
+            target.run("alter system reset wal_receiver_timeout");
+        }
     }
 }

@@ -21,12 +21,15 @@ import org.postgresql.replication.LogSequenceNumber;
 import org.postgresql.util.PSQLException;
 
 /// A replication connection to a subscription's publisher, like PostgreSQL's `libpqwalreceiver.c`.
-/// Used by one thread at a time, except for [#close].
+/// Used by one thread at a time, unless a method says otherwise.
 ///
 /// A failure that the publisher may get over by itself, such as a restart, has the state
 /// [SqlState#CONNECTION_FAILURE].
 final class PublisherConnection implements AutoCloseable {
     private static final int OLDEST_VERSION = 15;
+
+    /// The limit for a query that waits for nothing on the publisher.
+    private static final int ANSWER_MILLIS = 30_000;
 
     /// Under these settings, values are read back exactly, and a copy is neither cut off by a
     /// timeout nor silently filtered by a policy.
@@ -63,24 +66,26 @@ final class PublisherConnection implements AutoCloseable {
     private final Connection connection;
     private final PGConnection driver;
     private final int version;
+    private final int processId;
 
     /// Volatile: whether the connection's thread waits for the answer to a command.
     private volatile boolean isWaiting;
+
+    /// Volatile: the connection's thread puts a new object here for each wait for an answer or a
+    /// row.
+    private volatile @Nullable Object currentWait;
 
     /// Connects. Fails with a message that begins with `what`.
     PublisherConnection(Subscription subscription, String what) {
         this.subscription = subscription;
         try {
-            var info = ConnInfo.parse(subscription.connInfo());
-            connection =
-                    subscription.requiresPassword()
-                            ? SourceConnector.openWithPassword(info, subscription.name())
-                            : SourceConnector.open(info, subscription.name(), true);
+            connection = open(subscription, true);
         } catch (SqlException e) {
             throw new SqlException(e.state(), what + ": " + e.getMessage(), e.fields());
         }
         try {
             driver = connection.unwrap(PGConnection.class);
+            connection.setNetworkTimeout(Runnable::run, ANSWER_MILLIS);
             version =
                     query(NEWER_CATALOGS).isEmpty()
                             ? connection.getMetaData().getDatabaseMajorVersion()
@@ -93,8 +98,11 @@ final class PublisherConnection implements AutoCloseable {
             for (var setting : SETTINGS) {
                 query("SET " + setting);
             }
+            // A pooler gives the driver a process id of its own.
+            processId = Integer.parseInt(query("SELECT pg_backend_pid()").getFirst().getFirst());
             query(PLAIN_MONEY);
             query(NO_TRANSACTION_TIMEOUT);
+            connection.setNetworkTimeout(Runnable::run, 0);
         } catch (SQLException e) {
             abort(connection);
             throw failure(what, e);
@@ -103,6 +111,35 @@ final class PublisherConnection implements AutoCloseable {
 
     PublisherConnection(Subscription subscription) {
         this(subscription, "could not connect to the publisher");
+    }
+
+    private static Connection open(Subscription subscription, boolean isReplication) {
+        var info = ConnInfo.parse(subscription.connInfo());
+        return subscription.requiresPassword()
+                ? SourceConnector.openWithPassword(info, subscription.name(), isReplication)
+                : SourceConnector.open(info, subscription.name(), isReplication);
+    }
+
+    /// Identifies the running wait for the publisher, if there is one. Any thread.
+    @Nullable Object currentWait() {
+        return currentWait;
+    }
+
+    /// Asks on a new connection whether the publisher still works on this connection's command. Any
+    /// thread.
+    boolean isBeingServed() {
+        var query =
+"""
+SELECT 1 FROM pg_catalog.pg_stat_activity
+WHERE coalesce(wait_event, '') NOT IN ('ClientRead', 'ClientWrite') AND pid =
+""";
+        try (var other = open(subscription, false);
+                var statement = other.createStatement()) {
+            other.setNetworkTimeout(Runnable::run, ANSWER_MILLIS);
+            return statement.executeQuery(query + processId).next();
+        } catch (SQLException | SqlException _) {
+            return false;
+        }
     }
 
     /// Returns whether a copy takes the generated columns that a publication lists. Before version
@@ -277,12 +314,24 @@ final class PublisherConnection implements AutoCloseable {
 
     CopyOut copyOut(String what, String command) {
         isWaiting = true;
+        currentWait = new Object();
         try {
             return driver.getCopyAPI().copyOut(command);
         } catch (SQLException e) {
             throw failure(what, e);
         } finally {
             isWaiting = false;
+            currentWait = null;
+        }
+    }
+
+    /// Returns the next row of a copy, or null at its end.
+    byte @Nullable [] readRow(CopyOut rows) throws SQLException {
+        currentWait = new Object();
+        try {
+            return rows.readFromCopy();
+        } finally {
+            currentWait = null;
         }
     }
 
@@ -309,6 +358,7 @@ final class PublisherConnection implements AutoCloseable {
     private List<List<@Nullable String>> query(String command) throws SQLException {
         var rows = new ArrayList<List<@Nullable String>>();
         isWaiting = true;
+        currentWait = new Object();
         try (var statement = connection.createStatement()) {
             statement.setEscapeProcessing(false);
             if (statement.execute(command)) {
@@ -323,6 +373,7 @@ final class PublisherConnection implements AutoCloseable {
             }
         } finally {
             isWaiting = false;
+            currentWait = null;
         }
         return rows;
     }

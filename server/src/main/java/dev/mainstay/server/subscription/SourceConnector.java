@@ -51,10 +51,11 @@ public final class SourceConnector {
         return open(info, properties(info, applicationName, isReplication));
     }
 
-    /// Opens a replication connection, and fails unless the server asks for the string's password.
-    static Connection openWithPassword(ConnInfo info, String applicationName) {
+    /// Like [#open], and fails unless the server asks for the string's password.
+    static Connection openWithPassword(
+            ConnInfo info, String applicationName, boolean isReplication) {
         info.checkHasPassword();
-        var properties = properties(info, applicationName, true);
+        var properties = properties(info, applicationName, isReplication);
         properties.setProperty("requireAuth", "password,md5,scram-sha-256");
         return open(info, properties);
     }

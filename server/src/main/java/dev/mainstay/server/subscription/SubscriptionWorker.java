@@ -142,7 +142,8 @@ final class SubscriptionWorker {
 
     /// Returns the pause before the next attempt, in milliseconds.
     private long attempt(SubscriptionSession local) throws InterruptedException {
-        try {
+        try (var _ =
+                new PublisherWatchdog(() -> publisher, sessions.setting("wal_receiver_timeout"))) {
             local.start();
             if (subscription.options().stopsAt(local.position())) {
                 clearError(local);

@@ -126,7 +126,7 @@ final class TableCopy implements CopySource {
 
     private boolean nextRow() {
         try {
-            var next = rows == null ? null : rows.readFromCopy();
+            var next = rows == null ? null : publisher.readRow(rows);
             if (next == null) {
                 rows = null;
                 return false;

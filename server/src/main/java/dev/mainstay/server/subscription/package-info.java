@@ -10,6 +10,7 @@
 /// - `StreamedTransactions`: holds open transactions of `streaming = on` in files.
 /// - `SourceConnector`: makes a JDBC connection from libpq's connection string.
 /// - `PublisherConnection`: the commands and queries that go to a publisher.
+/// - `PublisherWatchdog`: ends a command or a copy that the publisher no longer works on.
 /// - `JdbcPublishers`: what DDL asks of a publisher.
 @NullMarked
 package dev.mainstay.server.subscription;

@@ -119,8 +119,7 @@ public final class ConnInfo {
         return options.getOrDefault(name, otherwise);
     }
 
-    /// Returns `connect_timeout` in seconds; 0 for no limit. Throws 2F003 if the string has no
-    /// password.
+    /// Throws 2F003 if the string has no password.
     public void checkHasPassword() {
         if (get("password", "").isEmpty()) {
             throw new SqlException(
@@ -130,6 +129,7 @@ public final class ConnInfo {
         }
     }
 
+    /// Returns `connect_timeout` in seconds; 0 for no limit.
     public int timeoutSeconds(int otherwise) {
         var text = get("connect_timeout", Integer.toString(otherwise)).strip();
         if (!text.matches("-?[0-9]{1,6}")) {
