@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The files of an archive: compressed with Zstandard, checksummed, and encrypted if the node has a
@@ -33,6 +34,8 @@ public final class ArchiveFiles implements AutoCloseable {
     private static final int COMPRESSION_LEVEL = 1;
 
     private static final int BUFFER_BYTES = 64 << 10;
+
+    private static final int MOUNT_TIMEOUT_SECONDS = 30;
 
     private final ArchiveUrl url;
     private final ObjectStore store;
@@ -61,6 +64,18 @@ public final class ArchiveFiles implements AutoCloseable {
 
     /// Prepares the access to an archive, without contacting it.
     public static ArchiveFiles open(String url, ArchiveAccess access) throws IOException {
+        return open(url, access, DirectoryStore::new);
+    }
+
+    /// Like [#open], and a directory's reads fail if its mount hangs.
+    public static ArchiveFiles openWithTimeout(String url, ArchiveAccess access)
+            throws IOException {
+        return open(url, access, root -> new TimedDirectoryStore(root, MOUNT_TIMEOUT_SECONDS));
+    }
+
+    private static ArchiveFiles open(
+            String url, ArchiveAccess access, Function<Path, ObjectStore> directory)
+            throws IOException {
         ArchiveUrl parsed;
         try {
             parsed = ArchiveUrl.parse(url);
@@ -71,7 +86,7 @@ public final class ArchiveFiles implements AutoCloseable {
         var key = access.keyFile() == null ? null : ArchiveKey.read(access.keyFile());
         var store =
                 parsed.bucket() == null
-                        ? new DirectoryStore(Path.of(parsed.path()))
+                        ? directory.apply(Path.of(parsed.path()))
                         : S3Store.open(parsed.bucket(), parsed.path(), access, System.getenv());
         return new ArchiveFiles(parsed, store, key);
     }

@@ -25,7 +25,7 @@ import java.util.TreeMap;
 /// A directory that is missing may be mistyped or not mounted, and files written in its place would
 /// be lost with this host. So only a file directly in a top folder creates that folder and the
 /// root, and only after [MountTable] and [MistypedDirectory] have judged the path.
-final class DirectoryStore implements ObjectStore {
+sealed class DirectoryStore implements ObjectStore permits TimedDirectoryStore {
     /// The folder of unfinished files, within each top folder.
     private static final String UNFINISHED = "tmp";
 
@@ -128,9 +128,15 @@ final class DirectoryStore implements ObjectStore {
 
     @Override
     public Map<String, Long> list(String folder, String after) throws IOException {
+        return list(folder, after, () -> {});
+    }
+
+    /// @param onProgress runs for each file
+    Map<String, Long> list(String folder, String after, Runnable onProgress) throws IOException {
         var sizes = new TreeMap<String, Long>();
         try (var files = Files.newDirectoryStream(root.resolve(folder))) {
             for (var file : files) {
+                onProgress.run();
                 var name = file.getFileName().toString();
                 if (name.compareTo(after) > 0) {
                     addSize(sizes, name, file);

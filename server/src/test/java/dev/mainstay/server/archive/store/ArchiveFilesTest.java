@@ -2,14 +2,17 @@ package dev.mainstay.server.archive.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.mainstay.server.config.ArchiveAccess;
 import dev.mainstay.server.config.ArchiveAccess.Role;
 import dev.mainstay.server.config.SavedAs;
+import dev.mainstay.support.Await;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -62,6 +65,27 @@ class ArchiveFilesTest {
                 }
             }
             assertThatThrownBy(() -> read(open("x"), "t/next")).hasMessageContaining("another key");
+        }
+    }
+
+    /// Opening a named pipe without a writer hangs like a call to a dead mount.
+    @Test
+    void aReadThatHangs_failsAllReadsOfTheDirectory_untilItEnds() throws Exception {
+        var pipe = folder.resolve("pipe");
+        assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+        Files.write(folder.resolve("file"), TEXT);
+        try (var store = new TimedDirectoryStore(folder, 1);
+                var other = new TimedDirectoryStore(folder, 60)) {
+            assertThatThrownBy(() -> store.get("pipe")).hasMessageEndingWith("does not answer");
+            assertThatThrownBy(other::folders).hasMessageEndingWith("does not answer");
+
+            Files.newOutputStream(pipe).close();
+
+            Await.until("the directory answers", () -> catchThrowable(other::folders) == null);
+            try (var file = other.get("file")) {
+                assertThat(file.readAllBytes()).isEqualTo(TEXT);
+            }
+            assertThatThrownBy(() -> other.get("none")).isInstanceOf(NoSuchFileException.class);
         }
     }
 
