@@ -5,6 +5,7 @@ import dev.mainstay.consensus.ReplicatedLog;
 import dev.mainstay.server.condition.FailedConnection.Port;
 import dev.mainstay.support.NetworkPartition;
 import io.grpc.Channel;
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -57,7 +58,15 @@ public record PortProbes(
 
     @Override
     public void reconnect(Member member) {
-        shared.apply(member).enterIdle();
+        replaceConnection(shared.apply(member));
+    }
+
+    /// Lets an attempt to connect run to its end. The calls that wait for it would otherwise move
+    /// on to each new attempt, and never fail.
+    public static void replaceConnection(ManagedChannel channel) {
+        if (channel.getState(false) == ConnectivityState.READY) {
+            channel.enterIdle();
+        }
     }
 
     private ConditionReport readOnNewChannel(Member member) throws IOException {

@@ -102,20 +102,28 @@ final class ForwardStream implements ClientResponseObserver<ForwardRequest, Forw
             refuseWaiting();
             return;
         }
-        while (requests != null && requests.isReady() && !waiting.isEmpty()) {
+        while (hasWaiting() && requests != null && requests.isReady()) {
             requests.onNext(nextMessage());
         }
         sweep();
     }
 
+    /// Drops the first commands if they have timed out. They would fill the heap while the stream
+    /// stalls, and be carried out long after their clients have given up.
+    private boolean hasWaiting() {
+        while (!waiting.isEmpty() && waiting.element().call.isOver()) {
+            waiting.remove();
+        }
+        return !waiting.isEmpty();
+    }
+
     private ForwardRequest nextMessage() {
         var message = ForwardRequest.newBuilder().setGroup(group);
         long bytes = 0;
-        while (message.getCommandsCount() < MESSAGE_COMMANDS_MAX && bytes < MESSAGE_BYTES_MAX) {
-            var sent = waiting.poll();
-            if (sent == null) {
-                break;
-            }
+        while (message.getCommandsCount() < MESSAGE_COMMANDS_MAX
+                && bytes < MESSAGE_BYTES_MAX
+                && hasWaiting()) {
+            var sent = waiting.remove();
             var id = sent.call.id();
             outstanding.put(id, sent);
             outstandingBytes += sent.call.command().length;

@@ -176,7 +176,7 @@ public final class PeerLinks implements Peers, PeerCalls {
     @Override
     public LogPosition fetchCheckpoint(Member leader, Path into)
             throws IOException, InterruptedException {
-        // A shared connection is replaced when its member falls silent, and its calls then hang.
+        // On the shared connection, other calls to the member would wait behind the files.
         var channel = channels.openOwn(leader.grpcAddress());
         var stub = PeerGrpc.newBlockingStub(channel);
         fetches.incrementAndGet();

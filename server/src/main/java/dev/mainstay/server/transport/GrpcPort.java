@@ -83,6 +83,8 @@ public final class GrpcPort {
                 .channelFactory(PartitionHandler.channels(threads.clientChannel()))
                 .directExecutor()
                 .maxInboundMessageSize(PEER_MESSAGE_BYTES_MAX)
+                // TCP repeats a lost attempt ever more rarely, and would be late after an outage.
+                .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, 4_000)
                 // Detects a peer that vanished without closing. gRPC allows no shorter
                 // interval, so locks and leases must not depend on it.
                 .keepAliveTime(10, TimeUnit.SECONDS)

@@ -4,12 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.consensus.LogPosition;
+import dev.mainstay.consensus.Member;
+import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.ProposalFailure;
 import dev.mainstay.consensus.ProposalFailure.Reason;
 import dev.mainstay.consensus.ProposalFailure.Refused;
 import dev.mainstay.consensus.ProposalFailure.Unknown;
 import dev.mainstay.server.gateway.Outcome.Applied;
 import dev.mainstay.server.gateway.Outcome.NotApplied;
+import dev.mainstay.server.peer.ForwardRequest;
+import dev.mainstay.server.peer.ForwardResponse;
+import dev.mainstay.server.peer.PeerGrpc;
+import dev.mainstay.server.peer.PeerLinks;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.CommandResult;
 import dev.mainstay.statemachine.command.KvAnswer;
@@ -18,6 +24,11 @@ import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.support.Deadline;
+import io.grpc.inprocess.InProcessChannelBuilder;
+import io.grpc.inprocess.InProcessServerBuilder;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -108,6 +119,60 @@ class PendingCommandsTest {
         apply(result(1, COMMITTED, true));
         assertThat(told).containsExactly(new Applied(2, AT.index(), result(1, COMMITTED, true)));
         assertThat(pending.size()).isZero();
+    }
+
+    @Test
+    void aCommandThatEndsWhileTheLeaderTakesNothing_isNeverForwarded() throws IOException {
+        var leader = new StalledLeader();
+        var name = InProcessServerBuilder.generateName();
+        var server =
+                InProcessServerBuilder.forName(name).directExecutor().addService(leader).build();
+        var channel = InProcessChannelBuilder.forName(name).directExecutor().build();
+        var links = new PeerLinks(1, _ -> channel, Runnable::run, Duration.ofSeconds(1), 0);
+        var member = new Member(new MemberId("n0", 1), "", name, "", "");
+        pending.routeBy((call, attempt) -> {
+            links.forward(member, call, attempt);
+            return true;
+        });
+        server.start();
+        try {
+            pending.start(put(1, 1), LATER, told::add);
+            apply(result(1, COMMITTED, true));
+            pending.start(put(2, 1), LATER, told::add);
+            assertThat(told).hasSize(1);
+
+            leader.calls.getFirst().request(10);
+
+            assertThat(leader.received).containsExactly(2L);
+        } finally {
+            channel.shutdownNow();
+            server.shutdownNow();
+        }
+    }
+
+    private static final class StalledLeader extends PeerGrpc.PeerImplBase
+            implements StreamObserver<ForwardRequest> {
+
+        private final List<ServerCallStreamObserver<?>> calls = new ArrayList<>();
+        private final List<Long> received = new ArrayList<>();
+
+        @Override
+        public StreamObserver<ForwardRequest> forward(StreamObserver<ForwardResponse> responses) {
+            calls.add((ServerCallStreamObserver<?>) responses);
+            calls.getLast().disableAutoRequest();
+            return this;
+        }
+
+        @Override
+        public void onNext(ForwardRequest request) {
+            request.getCommandsList().forEach(command -> received.add(command.getIdLow()));
+        }
+
+        @Override
+        public void onError(Throwable failure) {}
+
+        @Override
+        public void onCompleted() {}
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.mainstay.server.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.server.condition.PortProbes;
 import dev.mainstay.server.kv.json.JsonGateway;
 import dev.mainstay.server.kv.watch.TestGateway;
 import dev.mainstay.server.security.MonitorAccess;
@@ -22,6 +23,7 @@ import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.stub.StreamObserver;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -29,6 +31,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class GrpcPortTest {
@@ -56,6 +59,31 @@ class GrpcPortTest {
         } finally {
             channel.shutdownNow();
             server.shutdownNow();
+            threads.close();
+        }
+    }
+
+    @Test
+    @Tag("long")
+    @Tag("release")
+    void aCallToASilentMember_fails_howeverOftenItsConnectionIsReplaced() throws Exception {
+        var threads = new NodeThreads();
+        var port = new GrpcPort(threads, 7, new Metrics().calls(), null);
+        try (var silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            var channel = port.connect("127.0.0.1:" + silent.getLocalPort());
+            var call =
+                    HealthGrpc.newFutureStub(channel)
+                            .check(HealthCheckRequest.getDefaultInstance());
+
+            var deadline = Deadline.in(Duration.ofSeconds(40));
+            while (!call.isDone() && deadline.sleep(Duration.ofSeconds(1))) {
+                PortProbes.replaceConnection(channel);
+            }
+            boolean hasFailed = call.isDone();
+            channel.shutdownNow();
+
+            assertThat(hasFailed).isTrue();
+        } finally {
             threads.close();
         }
     }
