@@ -20,12 +20,15 @@ final class PublisherWatchdog implements AutoCloseable {
         thread =
                 Thread.ofVirtual()
                         .name("publisher-watchdog")
-                        .start(() -> run(current, timeoutMillis));
+                        .unstarted(() -> run(current, timeoutMillis));
+        if (timeoutMillis > 0) {
+            thread.start();
+        }
     }
 
     private static void run(Supplier<@Nullable PublisherConnection> current, long timeoutMillis) {
         try {
-            while (timeoutMillis > 0) {
+            while (true) {
                 var publisher = current.get();
                 var wait = publisher == null ? null : publisher.currentWait();
                 Thread.sleep(timeoutMillis);

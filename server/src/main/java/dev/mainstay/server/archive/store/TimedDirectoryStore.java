@@ -57,7 +57,7 @@ final class TimedDirectoryStore extends DirectoryStore {
                 return bytes.length == 0 && length > 0 ? -1 : bytes.length;
             }
 
-            /// Does not wait, because closing a file waits for a read that hangs.
+            // Does not wait, because closing a file waits for a read that hangs.
             @Override
             public void close() {
                 var _ =
