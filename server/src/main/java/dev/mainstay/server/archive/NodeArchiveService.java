@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
@@ -30,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 final class NodeArchiveService implements ArchiveService {
     private static final long EPOCH_MICROS = 946_684_800_000_000L;
     private static final Duration LISTING_MAX = Duration.ofSeconds(30);
+
+    /// Every other ALTER SYSTEM waits meanwhile.
+    private static final Duration CHECK_MAX = Duration.ofSeconds(5);
 
     /// Bounds the threads that an archive that hangs can keep.
     private final Semaphore listings = new Semaphore(8);
@@ -100,7 +104,10 @@ final class NodeArchiveService implements ArchiveService {
     @Override
     public String checkDirectory(String path) {
         try {
-            return MistypedDirectory.warning(Path.of(path));
+            var directory = Path.of(path);
+            return await(() -> MistypedDirectory.warning(directory), CHECK_MAX);
+        } catch (IOException e) {
+            return "directory \"%s\" cannot be checked: %s".formatted(path, e.getMessage());
         } catch (InvalidPathException e) {
             return "archiving fails: " + e.getMessage();
         }
@@ -120,22 +127,23 @@ final class NodeArchiveService implements ArchiveService {
                 Strings.emptyToNull(last.problem()));
     }
 
-    /// Lists the archive on a thread of its own, so that the statement can be canceled.
     @Override
     public List<Window> windows() throws IOException {
         var status = state.status();
-        if (!status.isOpen()) {
-            return List.of();
-        }
+        return status.isOpen() ? await(() -> list(status), LISTING_MAX) : List.of();
+    }
+
+    /// Reads the archive on a thread of its own, so that the statement can be canceled.
+    private <T> T await(Callable<T> read, Duration timeout) throws IOException {
         var listing =
                 new FutureTask<>(() -> {
                     try {
-                        return list(status);
+                        return read.call();
                     } finally {
                         listings.release();
                     }
                 });
-        var wait = ClusterWait.of(WaitEvent.EXTERNAL_REPLY, LISTING_MAX);
+        var wait = ClusterWait.of(WaitEvent.EXTERNAL_REPLY, timeout);
         if (wait.until(nanos -> listings.tryAcquire(nanos, TimeUnit.NANOSECONDS))) {
             Thread.ofPlatform().daemon().name("archive-listing").start(listing);
             if (wait.untilDone(listing)) {
