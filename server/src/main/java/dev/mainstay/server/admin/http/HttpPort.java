@@ -16,6 +16,7 @@ import dev.mainstay.server.security.ThrottledAudit;
 import dev.mainstay.server.security.Tls;
 import dev.mainstay.server.telemetry.FileHandles;
 import dev.mainstay.server.telemetry.Metrics;
+import dev.mainstay.server.transport.NameResolver;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -56,7 +57,8 @@ public final class HttpPort implements AutoCloseable {
         setLimits(FileHandles.OF_PROCESS.setAsideForHttp(config.http().connectionsMax()));
         var listen = config.listen();
         server = server(new InetSocketAddress(listen.host(), listen.httpPort()), security.tls);
-        server.setExecutor(threads);
+        // With TLS the JDK asks for each client's name, and health checks would wait for DNS.
+        server.setExecutor(work -> threads.execute(NameResolver.withoutReverseLookups(work)));
         server.createContext("/", this::handle);
         server.start();
     }

@@ -67,11 +67,12 @@ public record HbaRule(
                     case "hostnossl" -> !client.isEncrypted;
                     default -> false;
                 };
+        // The address comes last, because a host name waits for DNS.
         return matchesType
                 && network != null
-                && network.contains(client.address)
                 && databases.stream().anyMatch(word -> isDatabase(word, client))
-                && users.stream().anyMatch(word -> isUser(word, client));
+                && users.stream().anyMatch(word -> isUser(word, client))
+                && network.contains(client.address);
     }
 
     private static boolean isDatabase(Word word, Client client) {
