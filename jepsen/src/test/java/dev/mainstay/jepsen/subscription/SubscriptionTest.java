@@ -458,23 +458,27 @@ class SubscriptionTest {
     void aCopy_waitsForABusyPublisher_andLeavesASilentOne() throws Exception {
         var links = new LinkTable(2, 0);
         source.run("create publication p for table marker");
+        source.run("create user reader replication in role pg_read_all_data");
         try (var _ = Relays.open(links, _ -> List.of(source.port()));
                 var writer = source.connect()) {
             target.run("alter system set wal_receiver_timeout = '1s'");
             target.run(
-                    "create subscription %s connection '%s host=%s,127.0.0.1 connect_timeout=2' publication p with (enabled = false)"
+                    "create subscription %s connection '%s host=%s,127.0.0.1 connect_timeout=2 user=reader' publication p with (enabled = false)"
                             .formatted(
                                     name,
                                     source.connInfo(),
                                     Relays.address(0, 1).getHostAddress()));
             writer.run("begin; update marker set n = 7");
             target.run("alter subscription " + name + " enable");
-            source.await(
+            var waitingFor =
 """
 select count(*) from pg_stat_activity where backend_type = 'walsender'
-and wait_event_type = 'Lock' and backend_start < now() - interval '4 s'\
-""",
-                    "1");
+    and wait_event_type = 'Lock' and backend_start < now() - interval\
+""";
+            source.await(waitingFor + "'4 s'", "1");
+            source.run("alter user reader connection limit 0");
+            source.await(waitingFor + "'8 s'", "1");
+            source.run("alter user reader connection limit -1");
 
             links.cut(0, 1);
             links.cut(1, 0);

@@ -72,7 +72,7 @@ final class SiteCommand {
             Terminal.print(
 """
 This cluster takes no writes. ha.health says who has taken over.
-To make it the standby of a promoted site: mainstay site follow ADDRESS
+To make it the standby of a promoted site: mainstay site follow ADDRESS_OR_ARCHIVE
 If no other cluster has taken over: mainstay site resume\
 """);
         }

@@ -1,14 +1,15 @@
 package dev.mainstay.server.subscription;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import dev.mainstay.sql.catalog.Subscription;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.Publishers;
-import dev.mainstay.sql.subscription.ConnInfo;
 import dev.mainstay.support.LsnText;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -68,9 +69,6 @@ final class PublisherConnection implements AutoCloseable {
     private final int version;
     private final int processId;
 
-    /// Volatile: whether the connection's thread waits for the answer to a command.
-    private volatile boolean isWaiting;
-
     /// Volatile: the connection's thread puts a new object here for each wait for an answer or a
     /// row.
     private volatile @Nullable Object currentWait;
@@ -79,7 +77,7 @@ final class PublisherConnection implements AutoCloseable {
     PublisherConnection(Subscription subscription, String what) {
         this.subscription = subscription;
         try {
-            connection = open(subscription, true);
+            connection = SourceConnector.open(subscription, true, _ -> {});
         } catch (SqlException e) {
             throw new SqlException(e.state(), what + ": " + e.getMessage(), e.fields());
         }
@@ -113,13 +111,6 @@ final class PublisherConnection implements AutoCloseable {
         this(subscription, "could not connect to the publisher");
     }
 
-    private static Connection open(Subscription subscription, boolean isReplication) {
-        var info = ConnInfo.parse(subscription.connInfo());
-        return subscription.requiresPassword()
-                ? SourceConnector.openWithPassword(info, subscription.name(), isReplication)
-                : SourceConnector.open(info, subscription.name(), isReplication);
-    }
-
     /// Identifies the running wait for the publisher, if there is one. Any thread.
     @Nullable Object currentWait() {
         return currentWait;
@@ -133,12 +124,14 @@ final class PublisherConnection implements AutoCloseable {
 SELECT 1 FROM pg_catalog.pg_stat_activity
 WHERE coalesce(wait_event, '') NOT IN ('ClientRead', 'ClientWrite') AND pid =
 """;
-        try (var other = open(subscription, false);
+        var failures = new ArrayList<SQLException>();
+        try (var other = SourceConnector.open(subscription, false, failures::add);
                 var statement = other.createStatement()) {
             other.setNetworkTimeout(Runnable::run, ANSWER_MILLIS);
             return statement.executeQuery(query + processId).next();
         } catch (SQLException | SqlException _) {
-            return false;
+            // A publisher that has no connection left is alive.
+            return failures.stream().anyMatch(failure -> "53300".equals(failure.getSQLState()));
         }
     }
 
@@ -313,14 +306,12 @@ WHERE coalesce(wait_event, '') NOT IN ('ClientRead', 'ClientWrite') AND pid =
     }
 
     CopyOut copyOut(String what, String command) {
-        isWaiting = true;
         currentWait = new Object();
         try {
             return driver.getCopyAPI().copyOut(command);
         } catch (SQLException e) {
             throw failure(what, e);
         } finally {
-            isWaiting = false;
             currentWait = null;
         }
     }
@@ -357,7 +348,6 @@ WHERE coalesce(wait_event, '') NOT IN ('ClientRead', 'ClientWrite') AND pid =
 
     private List<List<@Nullable String>> query(String command) throws SQLException {
         var rows = new ArrayList<List<@Nullable String>>();
-        isWaiting = true;
         currentWait = new Object();
         try (var statement = connection.createStatement()) {
             statement.setEscapeProcessing(false);
@@ -372,7 +362,6 @@ WHERE coalesce(wait_event, '') NOT IN ('ClientRead', 'ClientWrite') AND pid =
                 }
             }
         } finally {
-            isWaiting = false;
             currentWait = null;
         }
         return rows;
@@ -390,20 +379,25 @@ WHERE coalesce(wait_event, '') NOT IN ('ClientRead', 'ClientWrite') AND pid =
     /// Closes the socket, and so ends every wait on it. Does not block. Any thread.
     @Override
     public void close() {
-        if (!isWaiting) {
+        if (currentWait == null) {
             abort(connection);
             return;
         }
         // A publisher that waits for a lock or for other transactions does not notice a closed
         // socket.
+        var cancel = Thread.startVirtualThread(this::cancel);
         Thread.startVirtualThread(() -> {
-            try {
-                driver.cancelQuery();
-            } catch (SQLException _) {
-                // The publisher is gone, and its command with it.
-            }
+            Uninterruptibles.joinUninterruptibly(cancel, Duration.ofSeconds(1));
             abort(connection);
         });
+    }
+
+    private void cancel() {
+        try {
+            driver.cancelQuery();
+        } catch (SQLException _) {
+            // The publisher is gone, and its command with it.
+        }
     }
 
     private static void abort(Connection connection) {

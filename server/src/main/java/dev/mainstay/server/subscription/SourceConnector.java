@@ -1,5 +1,6 @@
 package dev.mainstay.server.subscription;
 
+import dev.mainstay.sql.catalog.Subscription;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.subscription.ConnInfo;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
+import java.util.function.Consumer;
 import org.postgresql.Driver;
 
 /// Connects to PostgreSQL or Mainstay by a libpq connection string. It tries the hosts in their
@@ -48,19 +50,26 @@ public final class SourceConnector {
     /// @param applicationName unless the connection string has one
     /// @param isReplication whether the connection also takes the commands of logical replication
     public static Connection open(ConnInfo info, String applicationName, boolean isReplication) {
-        return open(info, properties(info, applicationName, isReplication));
+        return open(info, properties(info, applicationName, isReplication), _ -> {});
     }
 
-    /// Like [#open], and fails unless the server asks for the string's password.
-    static Connection openWithPassword(
-            ConnInfo info, String applicationName, boolean isReplication) {
-        info.checkHasPassword();
-        var properties = properties(info, applicationName, isReplication);
-        properties.setProperty("requireAuth", "password,md5,scram-sha-256");
-        return open(info, properties);
+    /// Connects to a subscription's publisher. If the subscription requires a password, this fails
+    /// unless the server asks for it.
+    ///
+    /// @param onFailure gets the failure of each host that is tried
+    static Connection open(
+            Subscription subscription, boolean isReplication, Consumer<SQLException> onFailure) {
+        var info = ConnInfo.parse(subscription.connInfo());
+        var properties = properties(info, subscription.name(), isReplication);
+        if (subscription.requiresPassword()) {
+            info.checkHasPassword();
+            properties.setProperty("requireAuth", "password,md5,scram-sha-256");
+        }
+        return open(info, properties, onFailure);
     }
 
-    private static Connection open(ConnInfo info, Properties properties) {
+    private static Connection open(
+            ConnInfo info, Properties properties, Consumer<SQLException> onFailure) {
         var wanted = info.get("target_session_attrs", "any");
         var failures = new ArrayList<String>();
         for (var kind :
@@ -69,6 +78,7 @@ public final class SourceConnector {
                 try {
                     return connect(url(address, info), properties, kind);
                 } catch (SQLException e) {
+                    onFailure.accept(e);
                     failures.add(
                             "connection to server at \"%s\", port %d failed: %s"
                                     .formatted(address.host(), address.port(), reason(e)));
