@@ -1,16 +1,14 @@
 package dev.mainstay.client.internal;
 
 import java.io.IOException;
-import java.net.InetSocketAddress;
+import java.net.InetAddress;
 import java.net.NoRouteToHostException;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
-import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /// Knows whether a node's SQL port answers. All clients in a process share this knowledge.
 /// Thread-safe.
@@ -43,17 +41,18 @@ public final class Liveness {
         SILENT
     }
 
-    private final String address;
+    private final NodeAddress address;
     private State state = State.UNKNOWN;
     private long learnedNanos = System.nanoTime();
     private boolean isProbing;
     private long grpcSilentUntil = System.nanoTime();
 
-    // Written by probes. The name of a host that has vanished may no longer resolve.
-    private volatile @Nullable InetSocketAddress lastResolved;
-
     private Liveness(String address) {
-        this.address = address;
+        this.address = new NodeAddress(address, InetAddress::getByName);
+    }
+
+    public NodeAddress address() {
+        return address;
     }
 
     /// Returns the knowledge about the SQL port at `host:port`.
@@ -155,7 +154,7 @@ public final class Liveness {
     /// Sends the one request that a node answers without a login or a TLS handshake.
     private State ask() {
         try (var socket = new Socket()) {
-            socket.connect(resolve(), 2 * SILENT_MILLIS);
+            socket.connect(address.resolveOrLast(PROBE_MILLIS), 2 * SILENT_MILLIS);
             socket.setSoTimeout(2 * SILENT_MILLIS);
             var request = ByteBuffer.allocate(8).putInt(8).putInt(GSS_ENCRYPTION_REQUEST);
             socket.getOutputStream().write(request.array());
@@ -166,15 +165,5 @@ public final class Liveness {
             // A reset, or a lack of sockets in this process, says nothing about open connections.
             return State.REFUSING;
         }
-    }
-
-    private InetSocketAddress resolve() {
-        int colon = address.lastIndexOf(':');
-        int port = Integer.parseInt(address.substring(colon + 1));
-        var found = new InetSocketAddress(address.substring(0, colon), port);
-        if (!found.isUnresolved()) {
-            lastResolved = found;
-        }
-        return Objects.requireNonNullElse(lastResolved, found);
     }
 }

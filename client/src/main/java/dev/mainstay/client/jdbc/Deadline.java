@@ -19,4 +19,8 @@ record Deadline(long nanos) {
     boolean hasPassed() {
         return System.nanoTime() - nanos >= 0;
     }
+
+    long remainingMillis() {
+        return Duration.ofNanos(nanos - System.nanoTime()).toMillis();
+    }
 }

@@ -81,6 +81,10 @@ final class Members {
         if (isNewer) {
             newest = report;
         }
+        if (discovers) {
+            // This looks up the members' names before a failover needs them.
+            report.members.forEach(Liveness::ofSql);
+        }
     }
 
     /// Returns whether any node has ever answered.

@@ -17,11 +17,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Properties;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
+import org.postgresql.PGProperty;
 import org.postgresql.core.SocketFactoryFactory;
 
 /// A session on one node. pgjdbc connects and logs in, with all its options for TLS and passwords,
@@ -110,7 +112,7 @@ final class NodeSession {
                 SocketHooks.connect(
                         options.url(List.of(address)),
                         properties,
-                        () -> adopt(factory.createSocket()),
+                        () -> connect(adopt(factory.createSocket()), properties),
                         encrypted -> socket = login == null ? encrypted : socket);
         login = opened;
         parameters = Map.copyOf(opened.unwrap(PGConnection.class).getParameterStatuses());
@@ -125,6 +127,21 @@ final class NodeSession {
             }
             throw e;
         }
+    }
+
+    /// Connects a socket to a named host, for which pgjdbc would wait on DNS without a limit. An
+    /// application that has its own way to connect keeps it.
+    private Socket connect(Socket created, Properties properties) throws IOException {
+        var node = Liveness.ofSql(address).address();
+        if (node.hasName()
+                && PGProperty.SOCKET_FACTORY.getOrDefault(properties) == null
+                && PGProperty.LOCAL_SOCKET_ADDRESS.getOrDefault(properties) == null
+                && System.getProperty("socksProxyHost", "").isBlank()) {
+            int millis = 1_000 * PGProperty.CONNECT_TIMEOUT.getIntNoCheck(properties);
+            var end = deadline;
+            created.connect(node.resolve(end == null ? millis : end.remainingMillis()), millis);
+        }
+        return created;
     }
 
     private Socket adopt(Socket created) throws IOException {
