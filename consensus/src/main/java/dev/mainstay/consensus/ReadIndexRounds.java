@@ -217,7 +217,7 @@ public final class ReadIndexRounds implements AutoCloseable {
             watch.wake();
             try {
                 round.send();
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | OutOfMemoryError e) {
                 // Else no later round would ever be sent.
                 LOG.error("the other members cannot be asked", e);
                 round.end(new NoLeader("the other members cannot be asked: " + e.getMessage()));

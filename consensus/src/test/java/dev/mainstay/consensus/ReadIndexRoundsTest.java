@@ -92,8 +92,13 @@ class ReadIndexRoundsTest {
         private final List<Question> terms = new CopyOnWriteArrayList<>();
         private final List<Consumer<ReadIndex>> reads = new ArrayList<>();
 
+        boolean lacksMemory;
+
         @Override
         public void term(Member member, LongConsumer answer) {
+            if (lacksMemory) {
+                throw new OutOfMemoryError();
+            }
             terms.add(new Question(member, answer));
         }
 
@@ -392,6 +397,17 @@ class ReadIndexRoundsTest {
                 });
 
         assertThat(left[0]).isEqualTo(-1);
+    }
+
+    @Test
+    void aRoundThatFailsForLackOfMemory_isFollowedByOthers() {
+        peers.lacksMemory = true;
+        read();
+        peers.lacksMemory = false;
+        read();
+        peers.answer(B, 5);
+
+        assertThat(answers).hasSize(2).endsWith(reach(100));
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /// Asks voters for their terms on their Raft ports, which saves a blocked reader the event loops of
 /// [Peers#term]. It uses that call while a voter has no working [TermConnection]. Thread-safe.
@@ -29,15 +30,21 @@ final class VoterTerms implements ReadIndexRounds.Terms {
 
     @Override
     public void ask(Member voter, LongConsumer answer) {
-        if (!connections.computeIfAbsent(voter, this::open).ask(answer)) {
+        var connection = connections.computeIfAbsent(voter, this::open);
+        if (connection == null || !connection.ask(answer)) {
             peers.term(voter, answer);
         }
     }
 
-    private TermConnection open(Member voter) {
+    /// Returns null if the system has no thread left.
+    private @Nullable TermConnection open(Member voter) {
         var connection = new TermConnection(self, voter, encryption);
-        Thread.ofPlatform().name("raft-terms").daemon().start(() -> run(voter, connection));
-        return connection;
+        try {
+            Thread.ofPlatform().name("raft-terms").daemon().start(() -> run(voter, connection));
+            return connection;
+        } catch (OutOfMemoryError _) {
+            return null;
+        }
     }
 
     private void run(Member voter, TermConnection connection) {

@@ -89,7 +89,7 @@ final class GatewayScheduler {
                 if (!isStopping) {
                     run.run();
                 }
-            } catch (RuntimeException | AssertionError e) {
+            } catch (RuntimeException | Error e) {
                 LOG.error("a periodic task failed", e);
                 if (!isStopping) {
                     fatal.accept("a periodic task failed: " + e);

@@ -110,7 +110,12 @@ public final class NameResolver implements InetAddressResolver {
         synchronized List<InetAddress> resolve() throws UnknownHostException {
             if (lookup == null || lookup.isDone()) {
                 var next = new FutureTask<>(this::refresh);
-                Thread.ofPlatform().daemon().name("name-lookup").start(next);
+                try {
+                    Thread.ofPlatform().daemon().name("name-lookup").start(next);
+                } catch (OutOfMemoryError _) {
+                    // The system has no thread left.
+                    return addresses;
+                }
                 lookup = next;
                 due = Deadline.in(patience);
             }
