@@ -2,6 +2,7 @@ package dev.mainstay.server.telemetry;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.FilterReply;
 import dev.mainstay.consensus.ThrottledWarnings;
@@ -57,7 +58,7 @@ public final class RatisNoise extends Filter<ILoggingEvent> {
                     true;
             case "{}: Failed appendEntries* {}" ->
                     event.getThrowableProxy() != null
-                            && NOT_READY.equals(event.getThrowableProxy().getClassName());
+                            && isOfStoppingServer(event.getThrowableProxy());
             case "{}: set configuration {}" -> isRepeated(event.getFormattedMessage());
             case "{}: receive requestVote({}, {}, {}, {}, {})" -> true;
             case "{} replies to {} vote request: {}. Peer's state: {}" ->
@@ -66,6 +67,12 @@ public final class RatisNoise extends Filter<ILoggingEvent> {
                     CAMPAIGN.matcher(event.getFormattedMessage()).find();
             default -> false;
         };
+    }
+
+    /// Ratis may close its log under a request that it has already admitted.
+    private static boolean isOfStoppingServer(IThrowableProxy failure) {
+        return NOT_READY.equals(failure.getClassName())
+                || String.valueOf(failure.getMessage()).endsWith("opened but it is CLOSED");
     }
 
     private boolean isElectionStep(ILoggingEvent event) {

@@ -45,6 +45,8 @@ class RatisNoiseTest {
                         .getConstructor(String.class)
                         .newInstance("is closing");
         assertThat(division(form, "n1", "x", notReady)).isEqualTo(FilterReply.DENY);
+        var closed = new IllegalStateException("the log is expected to be opened but it is CLOSED");
+        assertThat(division(form, "n1", "x", closed)).isEqualTo(FilterReply.DENY);
         assertThat(division(form, "n1", "x", new IllegalStateException()))
                 .isEqualTo(FilterReply.NEUTRAL);
     }
