@@ -1,7 +1,6 @@
 package dev.mainstay.server.sql.commit;
 
 import dev.mainstay.server.gateway.Gateway;
-import dev.mainstay.sql.error.ClusterWait;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.WaitEvent;
@@ -21,10 +20,10 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 import org.slf4j.Logger;
@@ -61,7 +60,7 @@ final class IntentCommands {
     private final BooleanSupplier canShareEntries;
 
     /// Has a permit for each key that commands in flight may handle. A large command takes all.
-    private final Semaphore keysInFlight = new Semaphore(ALL_KEYS, true);
+    private final FifoPermits keysInFlight = new FifoPermits(ALL_KEYS);
 
     private final AtomicBoolean isFolding = new AtomicBoolean();
 
@@ -87,12 +86,9 @@ final class IntentCommands {
     Verdict stage(long txn, int part, List<Intent> intents, long bytes) {
         BooleanSupplier mustFold =
                 () -> part == 0 && unfolded().size() >= UNFOLDED_MAX + foldsPerEntry() - 1;
+        int needed = permitsFor(bytes >= BUDGETED_BYTES_MIN ? ALL_KEYS : intents.size());
         while (true) {
-            int permits =
-                    acquire(
-                            mustFold.getAsBoolean() || bytes >= BUDGETED_BYTES_MIN
-                                    ? ALL_KEYS
-                                    : intents.size());
+            int permits = acquire(() -> mustFold.getAsBoolean() ? ALL_KEYS : needed);
             try {
                 if (permits == ALL_KEYS && mustFold.getAsBoolean()) {
                     // The oldest transaction might take minutes.
@@ -100,6 +96,8 @@ final class IntentCommands {
                 }
                 // The transaction that has made room uses it at once, before others can.
                 if (!mustFold.getAsBoolean()) {
+                    keysInFlight.release(permits - needed);
+                    permits = needed;
                     return propose(
                                     List.of(txn),
                                     _ ->
@@ -153,7 +151,7 @@ final class IntentCommands {
     private void foldAll() {
         try {
             while (isFoldDue()) {
-                int permits = acquire(foldsPerEntry() * FOLD_KEYS);
+                int permits = acquire(() -> permitsFor(foldsPerEntry() * FOLD_KEYS));
                 try {
                     foldNext(Comparator.comparingLong(IntentSet::revision));
                 } finally {
@@ -216,14 +214,12 @@ final class IntentCommands {
         return outcomes.stream().map(CommitVerdicts::ofPart).toList();
     }
 
-    /// Waits until a command with so many keys may be proposed, and returns the permits taken.
-    private int acquire(int keys) {
+    private int permitsFor(int keys) {
+        return canShareEntries.getAsBoolean() ? Math.min(keys, ALL_KEYS) : ALL_KEYS;
+    }
+
+    private int acquire(IntSupplier permits) {
         Interrupts.check();
-        int permits = canShareEntries.getAsBoolean() ? Math.min(keys, ALL_KEYS) : ALL_KEYS;
-        var _ =
-                ClusterWait.withoutDeadline(WaitEvent.BULK_PACING)
-                        .until(nanos ->
-                                keysInFlight.tryAcquire(permits, nanos, TimeUnit.NANOSECONDS));
-        return permits;
+        return keysInFlight.acquire(permits, WaitEvent.BULK_PACING);
     }
 }

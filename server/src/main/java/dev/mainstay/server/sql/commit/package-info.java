@@ -2,7 +2,7 @@
 /// commits, and waits for standbys. Start at [GatewayStore], which reads through [ReadViews] and
 /// commits through [CommitSender]; both block in [GatewayWaits]. Bulk work goes through
 /// [BulkCommands], which [BulkPacing] slows down and [RetriedCommand] keeps alive. [IntentCommands]
-/// stages and folds large transactions.
+/// stages and folds large transactions, which queue at [FifoPermits].
 @NullMarked
 package dev.mainstay.server.sql.commit;
 

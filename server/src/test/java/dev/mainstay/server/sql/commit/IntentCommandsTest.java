@@ -3,6 +3,8 @@ package dev.mainstay.server.sql.commit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.server.kv.FakeGateway;
+import dev.mainstay.sql.error.ClusterWait;
+import dev.mainstay.sql.error.WaitEvent;
 import dev.mainstay.statemachine.command.Command.Commit;
 import dev.mainstay.statemachine.command.Command.CommitIntents;
 import dev.mainstay.statemachine.command.Command.Intent;
@@ -18,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -41,9 +44,14 @@ class IntentCommandsTest {
     }
 
     private void stage(long txn, int part) {
+        stage(txn, part, 1);
+    }
+
+    private void stage(long txn, int part, long bytes) {
         var key = Key.copyOf(Keyspace.TABLE, (byte) txn, (byte) part);
         var intent = new Intent(key, new Write.Put(key, new byte[1]), null);
-        assertThat(intents.stage(txn, part, List.of(intent), 1)).isInstanceOf(Verdict.Done.class);
+        assertThat(intents.stage(txn, part, List.of(intent), bytes))
+                .isInstanceOf(Verdict.Done.class);
     }
 
     private void commit(long txn, int parts) {
@@ -116,5 +124,68 @@ class IntentCommandsTest {
             session.join();
         }
         assertThat(transactions()).hasSize(3);
+    }
+
+    @Test
+    void aLargePart_keepsItsPlace_whileItLooksForCancelRequests() throws Exception {
+        pacing = new CompletableFuture<>();
+        var first = Thread.ofPlatform().daemon().start(() -> stage(1, 0));
+        Await.until(() -> proposals.get() == 1);
+        var checks = new AtomicInteger();
+        var large =
+                Thread.ofPlatform()
+                        .daemon()
+                        .start(() -> {
+                            countChecks(checks);
+                            stage(2, 0, IntentCommands.BUDGETED_BYTES_MIN);
+                        });
+        Await.until(() -> checks.get() > 0);
+        var later = Thread.ofPlatform().daemon().start(() -> stage(3, 0));
+        Await.until(() -> checks.get() > 5);
+
+        int inFlight = proposals.get();
+        pacing.complete(null);
+        for (var session : List.of(first, large, later)) {
+            session.join();
+        }
+
+        assertThat(inFlight).isOne();
+    }
+
+    private static void countChecks(AtomicInteger checks) {
+        var _ =
+                ClusterWait.setWaiter(
+                        new ClusterWait.Waiter() {
+                            @Override
+                            public @Nullable WaitEvent show(@Nullable WaitEvent event) {
+                                return null;
+                            }
+
+                            @Override
+                            public void checkWait() {
+                                checks.incrementAndGet();
+                            }
+                        });
+    }
+
+    @Test
+    void smallParts_thatHaveWaitedForAFold_areInFlightTogether() throws Exception {
+        LongStream.of(1, 2, 3, 4).forEach(txn -> commit(txn, 1));
+        proposals.set(0);
+        var fold = new CompletableFuture<Void>();
+        pacing = fold;
+        var first = Thread.ofPlatform().daemon().start(() -> stage(5, 0));
+        Await.until(() -> fold.getNumberOfDependents() == 1);
+        var second = Thread.ofPlatform().daemon().start(() -> stage(6, 0));
+        Await.until(() -> second.getState() == Thread.State.TIMED_WAITING);
+
+        pacing = new CompletableFuture<>();
+        fold.complete(null);
+
+        Await.until(() -> proposals.get() == 3);
+        pacing.complete(null);
+        first.join();
+        second.join();
+        assertThat(transactions()).hasSize(5);
     }
 }
