@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.mainstay.sql.script.Server;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.lock.LockOwner;
+import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
@@ -147,5 +148,19 @@ class SequenceFailoverTest {
 
             assertThat(onFirst.ask(NEXT)).startsWith("11\n");
         }
+    }
+
+    @Test
+    void blocksGrow_alsoIfEachReservationIsSlow() {
+        onFirst.ask("create sequence slow");
+        first.beforeNextCommit(() -> {
+            var _ =
+                    Deadline.in(Duration.ofMillis(600))
+                            .awaitUninterruptibly(Duration.ofMillis(50), () -> false);
+        });
+
+        onFirst.ask("select nextval('slow') from generate_series(1, 33)");
+
+        assertThat(onFirst.ask("select log_cnt > 32 from slow")).startsWith("t");
     }
 }

@@ -42,8 +42,12 @@ final class SequenceStore {
     private static final int BLOCK_MIN = 32;
     private static final int BLOCK_MAX = 4_096;
 
-    /// How long a block should last.
+    /// How long a block should last at least.
     private static final long BLOCK_NANOS = 500_000_000;
+
+    /// A block should also last so many times as long as its reservation, for which all callers
+    /// wait.
+    private static final int RESERVATIONS_PER_BLOCK = 20;
 
     private final ReplicatedStore replica;
 
@@ -67,6 +71,7 @@ final class SequenceStore {
         private int left;
         private int size = BLOCK_MIN;
         private long reservedAt;
+        private long reservationNanos;
 
         /// The stamp of this node's last write, or 0. Volatile: written under the lock.
         private volatile long stamp;
@@ -179,19 +184,21 @@ final class SequenceStore {
     }
 
     /// Reserves a block. All callers wait for its commit, so its size follows the rate at which the
-    /// last block was used up.
+    /// last block was used up, and the time of the last commit.
     private void reserve(SequenceDefinition target, Block block) {
         long now = System.nanoTime();
+        long aim = Math.max(BLOCK_NANOS, RESERVATIONS_PER_BLOCK * block.reservationNanos);
         long wanted =
                 block.definition == null
                         ? 0
-                        : block.size * BLOCK_NANOS / Math.max(1, now - block.reservedAt);
+                        : block.size * aim / Math.max(1, now - block.reservedAt);
         block.size = Math.clamp(wanted, BLOCK_MIN, Math.min(BLOCK_MAX, block.size * 2));
 
         block.reservedAt = now;
         while (!tryReserve(target, block)) {
             Interrupts.check();
         }
+        block.reservationNanos = System.nanoTime() - now;
     }
 
     private boolean tryReserve(SequenceDefinition target, Block block) {
