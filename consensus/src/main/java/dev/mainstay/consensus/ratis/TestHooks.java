@@ -37,7 +37,10 @@ record TestHooks(Map<String, String> properties, RaftPort.NetworkFaults wires, D
 
         @Override
         public long freeBytes(Path directory) throws IOException {
-            return Files.getFileStore(directory).getUsableSpace();
+            // Finding the file store reads all mounts, but only it tells a failure from a full
+            // disk.
+            long free = directory.toFile().getUsableSpace();
+            return free > 0 ? free : Files.getFileStore(directory).getUsableSpace();
         }
     }
 }

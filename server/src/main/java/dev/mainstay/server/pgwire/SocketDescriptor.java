@@ -17,7 +17,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// A socket's file descriptor on Linux, for a read whose timeout the kernel keeps (`SO_RCVTIMEO`).
-/// Such a read is one system call, and the JDK's read with a timeout is three or more.
+/// Such a read is one system call, and the JDK's read with a timeout is three or more. A short
+/// write also costs less here than through the JDK's channel.
 ///
 /// The caller must keep the socket open during each call, since the number of a closed descriptor
 /// soon belongs to another connection.
@@ -28,10 +29,12 @@ final class SocketDescriptor {
     private static final int SOL_SOCKET = 1;
     private static final int SO_RCVTIMEO = 20;
     private static final long FIONBIO = 0x5421;
+    private static final int MSG_DONTWAIT = 0x40;
+    private static final int MSG_NOSIGNAL = 0x4000;
     private static final int EINTR = 4;
     private static final int EAGAIN = 11;
 
-    private static final int BUFFER_BYTES = 8 << 10;
+    static final int BUFFER_BYTES = 8 << 10;
 
     /// Null on other systems, and in a JVM that lacks the export of `jvm-linux.options`.
     private static final @Nullable Method NUMBER = findNumber();
@@ -56,6 +59,10 @@ final class SocketDescriptor {
                         "recv",
                         FunctionDescriptor.of(JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT),
                         Linker.Option.captureCallState("errno"));
+        static final MethodHandle SEND =
+                link(
+                        "send",
+                        FunctionDescriptor.of(JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT));
         static final MethodHandle IOCTL =
                 link(
                         "ioctl",
@@ -141,5 +148,21 @@ final class SocketDescriptor {
             throw new IOException("recv has failed with errno " + errno);
         }
         return 0;
+    }
+
+    /// Sends up to [#BUFFER_BYTES] without blocking, and returns how many the kernel has taken:
+    /// none after an error. Only for platform threads.
+    int trySend(byte[] bytes, int from, int length) throws IOException {
+        var buffer = BUFFERS.get().bytes;
+        MemorySegment.copy(bytes, from, buffer, JAVA_BYTE, 0, length);
+        try {
+            long count =
+                    (long)
+                            Libc.SEND.invokeExact(
+                                    number, buffer, (long) length, MSG_DONTWAIT | MSG_NOSIGNAL);
+            return (int) Math.max(0, count);
+        } catch (Throwable e) {
+            throw new IOException("send has failed", e);
+        }
     }
 }

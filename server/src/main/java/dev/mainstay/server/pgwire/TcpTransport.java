@@ -112,7 +112,8 @@ final class TcpTransport implements Transport {
             beginNonBlocking();
         }
         try {
-            for (int done = 0; done < length; done += CALL_BYTES_MAX) {
+            int sent = isVirtual ? 0 : trySend(bytes, from, length);
+            for (int done = sent; done < length; done += CALL_BYTES_MAX) {
                 out.write(bytes, from + done, Math.min(length - done, CALL_BYTES_MAX));
             }
         } finally {
@@ -120,6 +121,14 @@ final class TcpTransport implements Transport {
                 endNonBlocking();
             }
         }
+    }
+
+    /// Returns how many bytes were sent at once. The JDK's write sends the rest, or reports the
+    /// error.
+    private synchronized int trySend(byte[] bytes, int from, int length) throws IOException {
+        return descriptor == null || length > SocketDescriptor.BUFFER_BYTES || socket.isClosed()
+                ? 0
+                : descriptor.trySend(bytes, from, length);
     }
 
     /// Returns whether the socket is in blocking mode now.

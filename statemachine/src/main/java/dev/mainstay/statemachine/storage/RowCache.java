@@ -35,7 +35,11 @@ public final class RowCache {
     private static final int PAGE_OVERHEAD = 400;
 
     private static final int HINT_BITS = Thresholds.of(10, 2);
-    private static final int NEARBY_BITS = Thresholds.of(14, 2);
+    private static final int NEARBY_BITS = Thresholds.of(16, 2);
+
+    /// Keys are neighbours if only these bits of their last bytes differ. A page has more rows.
+    private static final int NEIGHBOUR_MASK = 0x1F;
+
     private static final int HINTED_KEY_BYTES_MAX = 128;
 
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(20);
@@ -65,8 +69,7 @@ public final class RowCache {
     private final AtomicReferenceArray<@Nullable Hint> hints =
             new AtomicReferenceArray<>(1 << HINT_BITS);
 
-    /// The page in which a key was last found, by the hash of all but the key's last byte. Keys
-    /// from a sequence thus lead to the pages of their neighbours.
+    /// The page in which a key or a neighbour of it was last found, by a hash that they share.
     private final AtomicReferenceArray<@Nullable WeakReference<Page>> nearby =
             new AtomicReferenceArray<>(1 << NEARBY_BITS);
 
@@ -169,7 +172,7 @@ public final class RowCache {
 
     /// Like [#pageOf], and leaves a hint, because the reader may go on to change the row.
     @Nullable Page pageOfAndHint(byte[] key) {
-        if (key.length > HINTED_KEY_BYTES_MAX || pages.isEmpty()) {
+        if (key.length == 0 || key.length > HINTED_KEY_BYTES_MAX || pages.isEmpty()) {
             return pageOf(key);
         }
         long before = additions.get();
@@ -180,7 +183,9 @@ public final class RowCache {
 
     /// Like [#pageOf], and faster if a neighbour of the key was read lately.
     private @Nullable Page nearbyPageOf(byte[] key) {
-        int slot = PointCache.hash(Arrays.copyOf(key, Math.max(0, key.length - 1)), NEARBY_BITS);
+        var lastNeighbour = key.clone();
+        lastNeighbour[key.length - 1] |= NEIGHBOUR_MASK;
+        int slot = PointCache.hash(lastNeighbour, NEARBY_BITS);
         var known = nearby.get(slot);
         var page = known == null ? null : known.get();
         if (page != null

@@ -4,6 +4,7 @@ import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.Expression.AConst;
 import dev.mainstay.sql.ast.ObjectStmt;
 import dev.mainstay.sql.ast.ObjectStmt.AlterDatabaseSetStmt;
+import dev.mainstay.sql.ast.PreparableStmt;
 import dev.mainstay.sql.ast.RoleSpec;
 import dev.mainstay.sql.ast.RoleStmt;
 import dev.mainstay.sql.ast.SessionStmt.AlterSystemStmt;
@@ -25,6 +26,9 @@ public record AuditedChange(String tag, String detail) {
 
     /// Returns the change that a statement makes, or null if the statement is not audited.
     public static @Nullable AuditedChange of(Statement statement) {
+        if (statement instanceof PreparableStmt) {
+            return null;
+        }
         var tag = CommandTag.of(statement);
         var detail =
                 switch (statement) {
