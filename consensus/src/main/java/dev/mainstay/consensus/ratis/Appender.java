@@ -416,7 +416,9 @@ final class Appender extends LogAppenderBase {
         var exchange = over.receive();
         isReading = leases.isReading(member);
         recordResponse();
-        getLeaderState().onFollowerCommitIndex(getFollower(), exchange.reply().getFollowerCommit());
+        // Ratis' onFollowerCommitIndex would also wake all appenders, which have nothing new to
+        // send.
+        getFollower().updateCommitIndex(exchange.reply().getFollowerCommit());
         getLeaderState().onAppendEntriesReply(this, exchange.reply());
         if (getServer().getRaftConf().getPeer(getFollowerId()) != null) {
             var flow = ApplyBridge.of(getServer()).flowControl();

@@ -56,7 +56,7 @@ final class ReadBarriers {
         long index = log.leasedIndex().value();
         if (index < 0) {
             log.readIndexLeased(awaiting(deadline, ready));
-        } else if (machine.appliedIndex().get() >= index) {
+        } else if (machine.appliedIndex().get() >= index || log.committed().value() >= index) {
             new Wait(deadline, ready).until(index);
         } else {
             // A follower's index may not be committed yet, and never will be if the leader fails.
@@ -64,6 +64,8 @@ final class ReadBarriers {
                     readiness -> {
                         if (readiness instanceof Readiness.Ready) {
                             ready.accept(readiness);
+                        } else if (log.committed().value() >= index) {
+                            new Wait(deadline, ready).until(index);
                         } else {
                             log.readIndexLeased(awaiting(deadline, ready));
                         }
