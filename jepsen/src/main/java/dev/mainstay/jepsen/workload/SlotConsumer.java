@@ -29,6 +29,11 @@ final class SlotConsumer implements Worker {
     private static final int STREAM_MILLIS_MIN = 300;
     private static final int STREAM_MILLIS_MAX = 4_000;
     private static final int FROM_SLOT_PERCENT = 25;
+
+    /// As in PostgreSQL, a new slot waits for all open writers. Each of their statements has the
+    /// time of one call, so the creation gets the time of several.
+    private static final int CALLS_PER_CREATION = 4;
+
     private static final String SLOT_IS_ACTIVE = "55006";
     private static final String SLOT_IS_LOST = "55000";
     private static final String NO_SUCH_SLOT = "42704";
@@ -125,7 +130,8 @@ final class SlotConsumer implements Worker {
     }
 
     private GroupTables.Seen createSlot(int node) {
-        try (var connection = connectTo(node)) {
+        try (var connection =
+                connectTo(node, site.callTimeout().multipliedBy(CALLS_PER_CREATION))) {
             SqlText.execute(
                     connection,
                     """
@@ -153,19 +159,19 @@ final class SlotConsumer implements Worker {
                 _ -> ReplyEvents.ok(value, 0));
     }
 
-    private Connection connectTo(int node) throws SQLException {
+    private Connection connectTo(int node, Duration timeout) throws SQLException {
         var url =
                 ("jdbc:postgresql://%s/postgres?user=postgres&replication=database"
                                 + "&assumeMinServerVersion=15&preferQueryMode=simple"
                                 + "&connectTimeout=2&socketTimeout=%d")
-                        .formatted(site.sqlAddress(node), site.callTimeout().toSeconds());
+                        .formatted(site.sqlAddress(node), timeout.toSeconds());
         return DriverManager.getConnection(url);
     }
 
     private Stream connect(int node, long start, CallMetadata about) {
         Connection connection = null;
         try {
-            connection = connectTo(node);
+            connection = connectTo(node, site.callTimeout());
             var messages =
                     connection
                             .unwrap(PGConnection.class)
