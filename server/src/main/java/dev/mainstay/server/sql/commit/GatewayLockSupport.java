@@ -12,6 +12,7 @@ import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.support.Deadline;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -109,6 +110,13 @@ final class GatewayLockSupport implements LeaderLink.LocalStore, RemoteSessionSe
         } else {
             gateway.whenLeased(Deadline.in(PROOF_TIMEOUT), ready);
         }
+    }
+
+    @Override
+    public CompletableFuture<?> whenCaughtUp() {
+        var applied = new CompletableFuture<Readiness>();
+        gateway.whenCaughtUp(applied::complete);
+        return applied;
     }
 
     @Override

@@ -5,6 +5,8 @@ import dev.mainstay.sql.txn.lock.LockOwner.LostException;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.support.Deadline;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,7 +23,8 @@ final class GrantedLease {
     /// A node that is slow for fewer ticks is not evicted, unless it is impaired.
     private static final int SLOW_TICKS = 12;
 
-    /// A node that is silent for more ticks may be dead, and would keep a row until its lease ends.
+    /// A node that is silent for more ticks after a reply may be dead, and would keep a row until
+    /// its lease ends.
     private static final int SUSPECT_TICKS = 8;
 
     /// A slow node may keep a session of another node waiting for this time.
@@ -38,8 +41,13 @@ final class GrantedLease {
     /// Belongs to the thread of [#awaitEnd].
     private long slowTicks;
 
-    /// Guarded by `this`, like the next field.
+    /// Guarded by `this`, like the next three fields.
     private long silentTicks;
+
+    /// The silent ticks since the last reply. A node stops asking while it gets no replies.
+    private long unexplainedTicks;
+
+    private Future<?> lastReply = CompletableFuture.completedFuture(true);
 
     private Deadline promisedEnd = Deadline.now();
 
@@ -68,9 +76,15 @@ final class GrantedLease {
         if (!isEvicted) {
             last = request;
             silentTicks = 0;
+            unexplainedTicks = 0;
             promisedEnd = Deadline.in(LockLease.WAIT);
         }
         return !isEvicted;
+    }
+
+    /// @param reply completes when the last renewal is answered
+    synchronized void noteReply(Future<?> reply) {
+        lastReply = reply;
     }
 
     boolean canReconnect() {
@@ -107,6 +121,7 @@ final class GrantedLease {
     }
 
     private synchronized void countTick() {
+        unexplainedTicks = lastReply.isDone() ? unexplainedTicks + 1 : 0;
         if (++silentTicks > LockLease.WAIT.dividedBy(TICK) && !isOver) {
             assert promisedEnd.hasPassed() : "a lease ends " + promisedEnd.remaining() + " early";
             isOver = true;
@@ -119,7 +134,7 @@ final class GrantedLease {
     }
 
     private synchronized boolean isSuspect() {
-        return silentTicks > SUSPECT_TICKS;
+        return unexplainedTicks > SUSPECT_TICKS;
     }
 
     private void check(LeaseRenewal node) {

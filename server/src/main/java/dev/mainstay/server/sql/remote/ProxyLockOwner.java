@@ -177,10 +177,11 @@ final class ProxyLockOwner {
         return open().reclaim(former, held);
     }
 
+    /// This node must have applied what the owner has committed under the modes that it gives up.
     void reduce(Map<Key, Integer> kept) {
         var current = owner;
         if (current != null) {
-            current.reduce(kept);
+            current.reduceApplied(kept);
         }
     }
 
@@ -214,18 +215,16 @@ final class ProxyLockOwner {
         }
     }
 
-    /// @param isApplied whether this node is known to have applied the owner's commit
-    void release(boolean isApplied) {
+    /// This node must have applied what the owner has committed.
+    void release() {
         synchronized (this) {
             // An abandoned request may be about to create the owner.
             isOver = true;
         }
         stopWatching.run();
         var current = owner;
-        if (current != null && isApplied) {
+        if (current != null) {
             current.releaseApplied();
-        } else if (current != null) {
-            current.release();
         }
     }
 

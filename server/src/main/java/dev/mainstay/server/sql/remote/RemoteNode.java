@@ -17,6 +17,7 @@ import java.util.EnumSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -51,11 +52,18 @@ final class RemoteNode {
                     Op.TAKE_BATCH,
                     Op.RELEASE_COMMITTED);
 
+    private static final Set<Op> RELEASES = EnumSet.of(Op.RELEASE, Op.REDUCE, Op.RETURN);
+
+    private static final CompletableFuture<?> READY = CompletableFuture.completedFuture(true);
+
+    /// @param ready completes when the message may release a writer's locks
+    private record Message(byte[] bytes, CompletableFuture<?> ready) {}
+
     private final long group;
     private final Service service;
     private final OutgoingMessages responses;
     private final Executor eventLoop;
-    private final LinkedBlockingQueue<byte[]> messages = new LinkedBlockingQueue<>();
+    private final LinkedBlockingQueue<Message> messages = new LinkedBlockingQueue<>();
 
     /// The messages that the stream's thread has not finished.
     private final AtomicInteger unhandled = new AtomicInteger();
@@ -105,8 +113,13 @@ final class RemoteNode {
             return;
         }
         received++;
-        if (!isPrompt(message) || !serving.tryAcquire()) {
-            enqueue(message);
+        var op = operation(message);
+        // The next holder must see what the owner has committed. The wait begins now, so that
+        // queued
+        // releases wait together, and not each for the entries that came during the last wait.
+        var ready = RELEASES.contains(op) ? service.log().whenCaughtUp() : READY;
+        if (!isPrompt(op) || !serving.tryAcquire()) {
+            enqueue(new Message(message, ready));
             return;
         }
         try {
@@ -118,21 +131,24 @@ final class RemoteNode {
         }
     }
 
-    /// A renewal overtakes other requests, so that a slow request costs nobody a lease.
-    private boolean isPrompt(byte[] message) {
+    /// Returns null for a malformed message, which the stream's thread reports.
+    private static @Nullable Op operation(byte[] message) {
         try {
             var in = new ByteSource(message);
             var _ = in.varint();
-            var op = Op.of(in.int8());
-            return op == Op.LEASE
-                    || (unhandled.get() == 0 && PROMPT.contains(op) && service.locks().isPrompt());
+            return Op.of(in.int8());
         } catch (RuntimeException _) {
-            // The stream's thread reports it.
-            return false;
+            return null;
         }
     }
 
-    private void enqueue(byte[] message) {
+    /// A renewal overtakes other requests, so that a slow request costs nobody a lease.
+    private boolean isPrompt(@Nullable Op op) {
+        return op == Op.LEASE
+                || (unhandled.get() == 0 && PROMPT.contains(op) && service.locks().isPrompt());
+    }
+
+    private void enqueue(Message message) {
         unhandled.incrementAndGet();
         messages.add(message);
     }
@@ -180,7 +196,7 @@ final class RemoteNode {
 
     /// Ends the stream, and has its locks revoked. Any thread.
     void end(Status how) {
-        enqueue(END);
+        enqueue(new Message(END, READY));
         try {
             eventLoop.execute(() -> call.end(how));
         } catch (RejectedExecutionException _) {
@@ -190,8 +206,11 @@ final class RemoteNode {
 
     private void run() {
         try {
-            for (var next = messages.take(); next.length > 0; next = messages.take()) {
-                read(new ByteSource(next));
+            for (var next = messages.take(); next.bytes.length > 0; next = messages.take()) {
+                if (!next.ready.isDone() && isOfWriter(next.bytes)) {
+                    var _ = next.ready.join();
+                }
+                read(new ByteSource(next.bytes));
                 unhandled.decrementAndGet();
             }
         } catch (InterruptedException e) {
@@ -210,10 +229,19 @@ final class RemoteNode {
         }
     }
 
+    /// An earlier message may make the owner a writer, so this is asked only when it is a release's
+    /// turn.
+    private boolean isOfWriter(byte[] release) {
+        var in = new ByteSource(release);
+        var _ = in.varint();
+        return Op.of(in.int8()) == Op.RETURN || locks.isWriter(in.varint());
+    }
+
     private byte[] renewLease(long number, ByteSource in) {
         var id = new TxnId(in.int64(), in.int64());
         var request = LeaseRenewal.read(in);
-        boolean isKept = Objects.requireNonNullElseGet(lease, () -> beginLease(id)).renew(request);
+        var granted = Objects.requireNonNullElseGet(lease, () -> beginLease(id));
+        boolean isKept = granted.renew(request);
         if (request == null) {
             return new byte[] {1};
         }
@@ -221,12 +249,13 @@ final class RemoteNode {
         responses.acknowledge(request.received());
         long got = received;
         long revision = service.log().revision();
-        var _ =
+        var replied =
                 service.locks()
                         .confirmTerm(request.term())
                         .thenApply(leads ->
                                 new LeaseRenewal.Reply(leads && isKept, !isKept, got, revision))
                         .thenAccept(reply -> respond(number, reply::encode));
+        granted.noteReply(replied);
         return DEFERRED;
     }
 

@@ -53,6 +53,12 @@ final class RemoteNodeLocks {
         return owners().stream().anyMatch(owner -> !owner.isLost());
     }
 
+    boolean isWriter(long name) {
+        var proxy = proxies.get(name);
+        var owner = proxy == null ? null : proxy.owner();
+        return owner != null && owner.isWriting();
+    }
+
     /// See [LeaderLocks#delaysOthers]. Any thread.
     boolean delaysOthers(boolean isBehind, Duration tolerated) {
         return hasOwners() && service.locks().delaysOthers(owners(), isBehind, tolerated);
@@ -169,7 +175,7 @@ final class RemoteNodeLocks {
             case DETACH -> owner.detach();
             case CANCEL -> owner.cancel();
             case RESUME -> owner.resume();
-            case RELEASE -> release(name, owner, false);
+            case RELEASE -> release(name, owner);
             case HELLO,
                     RECONNECT,
                     OFFER,
@@ -194,13 +200,13 @@ final class RemoteNodeLocks {
             long name, ByteSource in, Consumer<Supplier<byte[]>> runner) {
         var owner = proxy(name);
         var id = new TxnId(in.int64(), in.int64());
-        Runnable committed = () -> runner.accept(() -> release(name, owner, true));
+        Runnable committed = () -> runner.accept(() -> release(name, owner));
         owner.setCommitWatch(service.log().whenCommitted(id, committed));
         return RemoteNode.DEFERRED;
     }
 
-    private byte[] release(long name, ProxyLockOwner owner, boolean isApplied) {
-        owner.release(isApplied);
+    private byte[] release(long name, ProxyLockOwner owner) {
+        owner.release();
         proxies.remove(name);
         return DONE;
     }

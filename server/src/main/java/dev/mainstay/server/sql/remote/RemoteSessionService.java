@@ -12,6 +12,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -63,6 +64,9 @@ public final class RemoteSessionService {
         ///
         /// @param isStrict whether a majority must confirm it, even under a read lease
         void whenProven(boolean isStrict, Consumer<Boolean> done);
+
+        /// Completes when this node has applied all that it now knows to be committed.
+        CompletableFuture<?> whenCaughtUp();
 
         /// Runs an action, on any thread, once this node has applied a successful commit with this
         /// id. The action must not block, and may run twice. Returns how to end the wait.

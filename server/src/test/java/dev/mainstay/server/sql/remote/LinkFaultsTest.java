@@ -8,6 +8,7 @@ import dev.mainstay.sql.txn.lock.DatabaseKeys;
 import dev.mainstay.sql.txn.lock.LockWait;
 import dev.mainstay.sql.txn.owner.SessionLocks;
 import dev.mainstay.support.Await;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
@@ -210,5 +211,28 @@ class LinkFaultsTest {
             assertThat(slow.join() + there.ask("commit")).contains("! 40001");
         }
         assertThat(there.ask("select v from t")).startsWith("3");
+    }
+
+    @Test
+    void releases_waitOnlyForWhatWasCommittedAtTheirArrival() {
+        there.ask("begin; " + BUMP);
+        var first = new CompletableFuture<Boolean>();
+        nodes.backlog = first;
+        int before = nodes.releases.get();
+        try (var other = follower.connect()) {
+            other.ask("set ha.route = leader");
+            other.ask("begin; insert into t values (2, 0)");
+            var rollbacks = List.of(start(there, "rollback"), start(other, "rollback"));
+            Await.until(() -> nodes.releases.get() >= before + 2);
+            var later = new CompletableFuture<Boolean>();
+            nodes.backlog = later;
+
+            assertThat(here.ask("select from t for update nowait")).contains("! 55P03");
+            first.complete(true);
+
+            assertThat(here.ask(BUMP + "; insert into t values (2, 0)")).contains("INSERT 0 1");
+            later.complete(true);
+            rollbacks.forEach(CompletableFuture::join);
+        }
     }
 }

@@ -44,6 +44,12 @@ final class LinkedNodes implements LeaderLink.LocalStore, RemoteSessionService.L
     volatile boolean isFollowerRefusing;
     volatile boolean isNetworkSlow;
 
+    /// Completes when the leader has applied what is committed now. Volatile: written by the test.
+    volatile CompletableFuture<?> backlog = CompletableFuture.completedFuture(true);
+
+    /// Counts the releases that have reached the leader.
+    final AtomicInteger releases = new AtomicInteger();
+
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
 
     private final ExecutorService leaderLoop = Executors.newSingleThreadExecutor();
@@ -167,6 +173,13 @@ final class LinkedNodes implements LeaderLink.LocalStore, RemoteSessionService.L
     @Override
     public long revision() {
         return 0;
+    }
+
+    @Override
+    public CompletableFuture<?> whenCaughtUp() {
+        var applied = backlog;
+        releases.incrementAndGet();
+        return applied;
     }
 
     @Override

@@ -310,4 +310,25 @@ class LockCacheTest {
         }
         sessions.forEach(CompletableFuture::join);
     }
+
+    @Test
+    void aWaitForWriters_letsLaterOnesUseTheCache_andDoesNotWaitForThem() {
+        var earlier = holder(follower, 1, ROW_EXCLUSIVE);
+        var waiting = start(begin(leader, 2).tables()::awaitAllWriters);
+        assertThat(awaitBlockers(2)).containsExactly(1);
+
+        var _ = holder(follower, 3, ROW_EXCLUSIVE);
+        Await.until(
+                "a lock needs no request",
+                () -> {
+                    long before = nodes.link.requests();
+                    follower.rollback(holder(follower, 4, ROW_EXCLUSIVE));
+                    return nodes.link.requests() == before;
+                });
+
+        assertThat(awaitBlockers(2)).containsExactly(1);
+        follower.rollback(earlier);
+        waiting.join();
+        assertThat(isFree(SHARE)).isFalse();
+    }
 }

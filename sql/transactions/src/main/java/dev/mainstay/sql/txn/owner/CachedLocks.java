@@ -42,7 +42,17 @@ public final class CachedLocks {
     private final List<Cache> caches = new ArrayList<>();
 
     /// The strong requests that have begun, and are neither granted nor given up.
-    private final List<LockRequest> strong = new ArrayList<>();
+    private final List<StrongRequest> strong = new ArrayList<>();
+
+    /// @param isQueued whether the request waits in the lock table
+    private record StrongRequest(LockRequest request, BooleanSupplier isQueued) {
+
+        /// A wait for holders notes them before it queues, and ignores later ones.
+        boolean forbids(LockRequest weak) {
+            return request.conflictsWith(weak.key(), weak.bit())
+                    && !(request.isWaitForHolders() && isQueued.getAsBoolean());
+        }
+    }
 
     /// The locks of one node in one term. One thread calls its methods, in the order of the node's
     /// messages.
@@ -67,9 +77,7 @@ public final class CachedLocks {
             monitor.lock();
             try {
                 boolean isGranted =
-                        strong.stream()
-                                        .noneMatch(one ->
-                                                one.conflictsWith(request.key(), request.bit()))
+                        strong.stream().noneMatch(one -> one.forbids(request))
                                 && owner.takeNow(request);
                 if (isGranted) {
                     granted.merge(request.key(), request.bit(), (a, b) -> a | b);
@@ -81,9 +89,10 @@ public final class CachedLocks {
         }
 
         /// Ends the node's locks on a table. Each transaction that uses them must first get its
-        /// own, by [LeaderLocks.Owner#inherit].
+        /// own, by [LeaderLocks.Owner#inherit], and the leader must have applied what the node has
+        /// committed.
         public void takeBack(Key table) {
-            owner.reduce(Map.of(table, 0));
+            owner.reduceApplied(Map.of(table, 0));
             change(() -> {
                 granted.remove(table);
                 recalled.remove(table);
@@ -116,7 +125,7 @@ public final class CachedLocks {
     /// @param acquire takes the lock in the lock table, with the timeout that is left
     boolean take(
             LockRequest request,
-            long term,
+            LeaderLocks.Owner owner,
             boolean isWaiting,
             long timeoutNanos,
             Runnable check,
@@ -127,7 +136,9 @@ public final class CachedLocks {
                 isWaiting && timeoutNanos == 0
                         ? Long.MAX_VALUE
                         : Math.max(ANSWER.toNanos(), isWaiting ? timeoutNanos : 0);
-        change(() -> strong.add(request));
+        long term = owner.tenure().term();
+        var pending = new StrongRequest(request, () -> owner.awaited() != null);
+        change(() -> strong.add(pending));
         try {
             for (long began = System.nanoTime();
                     !awaitReturn(() -> recallConflicting(request, term));
@@ -144,7 +155,7 @@ public final class CachedLocks {
             long left = Math.max(1, timeoutNanos - waited);
             return acquire.test(timeoutNanos == 0 ? 0 : left);
         } finally {
-            change(() -> strong.remove(request));
+            change(() -> strong.remove(pending));
         }
     }
 

@@ -379,8 +379,8 @@ public final class LeaderLocks {
 
         @Override
         public boolean take(LockRequest request, boolean isWaiting, long timeoutNanos) {
-            while (isHeldBack(request)) {
-                pause();
+            if (isHeldBack(request)) {
+                pauseWhile(() -> isHeldBack(request));
             }
             checkNotLost();
             if (!request.isStrong()) {
@@ -388,11 +388,16 @@ public final class LeaderLocks {
             }
             return cached.take(
                     request,
-                    term.number,
+                    this,
                     isWaiting,
                     timeoutNanos,
                     this::checkWanted,
                     left -> acquire(request, isWaiting, left));
+        }
+
+        /// Whether the owner has asked for more than a read lock.
+        public boolean isWriting() {
+            return isWriting;
         }
 
         /// Creates another owner of this owner's node, in the same term.
@@ -464,13 +469,20 @@ public final class LeaderLocks {
             table.check(owner);
         }
 
-        private void pause() {
-            checkWanted();
-            var turn = ClusterWait.of(WaitEvent.LEADER_SEARCH, TURN);
+        /// This is one wait, so that its polls grow rarer while the change of leader lacks a
+        /// processor.
+        private void pauseWhile(BooleanSupplier mustWait) {
+            var wait = ClusterWait.withoutDeadline(WaitEvent.LEADER_SEARCH);
+            BooleanSupplier mayGoOn =
+                    () -> {
+                        checkWanted();
+                        return !mustWait.getAsBoolean();
+                    };
             var _ =
-                    term.grace.getCount() == 0
-                            ? turn.pause(TURN)
-                            : turn.until(nanos -> term.grace.await(nanos, TimeUnit.NANOSECONDS));
+                    wait.until(nanos ->
+                            mayGoOn.getAsBoolean()
+                                    || term.grace.await(nanos, TimeUnit.NANOSECONDS));
+            var _ = wait.until(TURN, mayGoOn);
         }
 
         private void checkNotLost() {
@@ -491,6 +503,11 @@ public final class LeaderLocks {
         @Override
         public void reduce(Map<Key, Integer> kept) {
             showCommits();
+            reduceApplied(kept);
+        }
+
+        /// Like [#reduce], once this node has applied the owner's commits.
+        public void reduceApplied(Map<Key, Integer> kept) {
             table.reduce(owner, kept);
         }
 
@@ -524,7 +541,7 @@ public final class LeaderLocks {
                     return;
                 }
                 endCommit();
-                pause();
+                pauseWhile(() -> handOver == HandOver.SEALED);
             }
         }
 
