@@ -19,30 +19,31 @@ final class ArenaQueries {
 
     private ArenaQueries() {}
 
-    /// Waits for a leader and returns it. After a timeout, returns any running voter.
-    static int leader(Arena arena, RandomGenerator random) throws InterruptedException {
+    /// Waits for a leader and returns it. After a timeout, returns the first running voter.
+    static int leader(Arena arena) throws InterruptedException {
         var found = new ArrayList<Integer>();
         if (await(ELECTION, () -> arena.leader().map(found::add).orElse(false))) {
             return found.getFirst();
         }
-        return any(voters(arena, awake(arena)), random);
+        // A draw here would change all later choices of the seed.
+        return voters(arena, awake(arena)).getFirst();
     }
 
     /// Returns a random running node other than the leader.
     static int follower(Arena arena, RandomGenerator random) throws InterruptedException {
-        var leader = leader(arena, random);
+        var leader = leader(arena);
         return any(awake(arena).stream().filter(node -> node != leader).toList(), random);
     }
 
     /// Returns a random running voter other than the leader.
     static int votingFollower(Arena arena, RandomGenerator random) throws InterruptedException {
-        var leader = leader(arena, random);
+        var leader = leader(arena);
         return any(voters(arena, awake(arena)).stream().filter(n -> n != leader).toList(), random);
     }
 
     /// Returns the leader or a voting follower, each half of the time.
     static int leaderOrFollower(Arena arena, RandomGenerator random) throws InterruptedException {
-        return random.nextBoolean() ? leader(arena, random) : votingFollower(arena, random);
+        return random.nextBoolean() ? leader(arena) : votingFollower(arena, random);
     }
 
     /// Returns a random cascading replica.

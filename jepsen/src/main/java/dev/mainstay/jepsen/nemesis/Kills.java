@@ -16,8 +16,7 @@ final class Kills {
                         FAMILY,
                         "leader",
                         "kill -9 of the leader",
-                        (arena, random) ->
-                                kill(arena, List.of(ArenaQueries.leader(arena, random)))),
+                        (arena, _) -> kill(arena, List.of(ArenaQueries.leader(arena)))),
                 CompositeNemesis.of(
                         FAMILY,
                         "follower",

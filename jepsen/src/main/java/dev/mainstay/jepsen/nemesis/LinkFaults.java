@@ -68,7 +68,7 @@ final class LinkFaults {
     private static Fault flap(Arena arena, RandomGenerator random)
             throws IOException, InterruptedException {
         var links = arena.links().orElseThrow();
-        int leader = ArenaQueries.leader(arena, random);
+        int leader = ArenaQueries.leader(arena);
         var wires = LinkEnds.where(arena.size(), (from, to) -> from == leader || to == leader);
         var before = LinkEnds.hindered(links, wires);
         var term = ArenaQueries.term(arena);

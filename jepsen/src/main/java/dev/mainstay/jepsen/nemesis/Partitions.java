@@ -25,8 +25,8 @@ final class Partitions {
                 partition(
                         "leader-alone",
                         "the leader and the others do not reach each other",
-                        (arena, random) -> {
-                            int leader = ArenaQueries.leader(arena, random);
+                        (arena, _) -> {
+                            int leader = ArenaQueries.leader(arena);
                             return cut(
                                     arena,
                                     LinkEnds.where(
@@ -38,7 +38,7 @@ final class Partitions {
                 partition(
                                 "refused",
                                 "the leader lives, but its connections end and are refused",
-                                Partitions::refused)
+                                (arena, _) -> refused(arena))
                         .unless(Partitions::cannotRefuse),
                 partition(
                         "minority",
@@ -47,8 +47,8 @@ final class Partitions {
                 partition(
                         "one-way-in",
                         "the leader hears nobody, the others hear it",
-                        (arena, random) -> {
-                            int leader = ArenaQueries.leader(arena, random);
+                        (arena, _) -> {
+                            int leader = ArenaQueries.leader(arena);
                             return cut(
                                     arena,
                                     LinkEnds.where(arena.size(), (_, to) -> to == leader),
@@ -58,8 +58,8 @@ final class Partitions {
                 partition(
                         "one-way-out",
                         "nobody hears the leader, it hears the others",
-                        (arena, random) -> {
-                            int leader = ArenaQueries.leader(arena, random);
+                        (arena, _) -> {
+                            int leader = ArenaQueries.leader(arena);
                             return cut(
                                     arena,
                                     LinkEnds.where(arena.size(), (from, _) -> from == leader),
@@ -100,9 +100,8 @@ final class Partitions {
 
     /// Makes the followers take a living leader for dead. They elect another at once, while the old
     /// leader still holds its read lease and serves its clients.
-    private static Fault refused(Arena arena, RandomGenerator random)
-            throws IOException, InterruptedException {
-        int leader = ArenaQueries.leader(arena, random);
+    private static Fault refused(Arena arena) throws IOException, InterruptedException {
+        int leader = ArenaQueries.leader(arena);
         // A follower probes the leader's port as soon as the leader's connection to it ends.
         var wires = new ArrayList<>(LinkEnds.where(arena.size(), (_, to) -> to == leader));
         wires.addAll(LinkEnds.where(arena.size(), (from, _) -> from == leader));
@@ -162,7 +161,7 @@ final class Partitions {
 
     private static Fault bridge(Arena arena, RandomGenerator random)
             throws IOException, InterruptedException {
-        int leader = ArenaQueries.leader(arena, random);
+        int leader = ArenaQueries.leader(arena);
         var order = shuffledVoters(arena, random);
         // The leader must not be the bridge: it would reach every node, and followers do not talk
         // to each other.
@@ -184,7 +183,7 @@ final class Partitions {
 
     private static Fault random(Arena arena, RandomGenerator random)
             throws IOException, InterruptedException {
-        int leader = ArenaQueries.leader(arena, random);
+        int leader = ArenaQueries.leader(arena);
         int follower =
                 ArenaQueries.any(
                         ArenaQueries.voters(arena, ArenaQueries.allBut(arena, leader)), random);

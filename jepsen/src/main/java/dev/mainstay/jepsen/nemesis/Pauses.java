@@ -20,7 +20,7 @@ final class Pauses {
                         FAMILY,
                         "leader",
                         "SIGSTOP of the leader",
-                        (arena, random) -> pause(arena, ArenaQueries.leader(arena, random))),
+                        (arena, _) -> pause(arena, ArenaQueries.leader(arena))),
                 CompositeNemesis.of(
                         FAMILY,
                         "follower",
