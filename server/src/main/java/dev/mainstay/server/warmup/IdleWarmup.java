@@ -64,7 +64,7 @@ public final class IdleWarmup implements AutoCloseable {
     record Limits(
             int transactions, Duration delay, Duration pause, Duration burst, Duration total) {
 
-        /// The second compiler takes a method after 7,000 calls, and later while it is busy. The
+        /// The second compiler takes a method after 9,000 calls, and later while it is busy. The
         /// delay spares the processes that live only for a moment.
         static final Limits DEFAULT =
                 new Limits(
