@@ -94,19 +94,32 @@ final class EmptyRanges {
         return entry == null ? null : entry.getValue();
     }
 
+    /// Returns the gaps from the start of a scan on. A queue has dozens in a row, and a step to the
+    /// next gap costs less than a search.
+    private Iterable<Gap> inScanOrder(Range range, boolean descending) {
+        if (descending) {
+            return gaps.headMap(range.to).descendingMap().values();
+        }
+        var first = endingAfter(range.from);
+        return first == null || !isBefore(first.range.from, range.to)
+                ? List.of()
+                : gaps.tailMap(first.range.from).values();
+    }
+
     /// Returns the first part of a range, in scan order, that may have rows in the snapshot with
     /// this sequence number. The result is empty if no such part is left.
     Range firstPart(Range range, boolean descending, long sequence) {
         var from = range.from;
         var to = range.to;
-        for (var next = descending ? beginningBefore(to) : endingAfter(from);
-                next != null && isBefore(from, to);
-                next = descending ? beginningBefore(next.range.from) : endingAfter(next.range.to)) {
+        for (var next : inScanOrder(range, descending)) {
             var gap = next.range;
-            if (descending ? !isBefore(from, gap.to) : !isBefore(gap.from, to)) {
+            boolean isBelow = !isBefore(from, gap.to);
+            boolean isAbove = !isBefore(gap.from, to);
+            if (!isBefore(from, to) || (descending ? isBelow : isAbove)) {
                 break;
             }
-            if (next.since > sequence) {
+            // Beside a writer, the pieces of a gap may follow the whole gap.
+            if (next.since > sequence || isBelow || isAbove) {
                 continue;
             }
             if (descending ? isBefore(gap.to, to) : isBefore(from, gap.from)) {
