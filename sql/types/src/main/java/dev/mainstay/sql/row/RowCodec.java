@@ -171,12 +171,20 @@ public final class RowCodec implements RowFormat {
         int flagBits = flagBits(bytes, offset);
         for (int i = 0; i < column; i++) {
             if (widths[i] == 0 && !isNull(bytes, bits, i)) {
-                int header = readVarint(bytes, at);
-                at += varintBytes(header) + (header >> flagBits);
+                at = skip(bytes, at, flagBits);
             }
         }
         int header = readVarint(bytes, at);
         return read(forms[column], bytes, at + varintBytes(header), header, flagBits, chunks);
+    }
+
+    /// Returns the end of the variable-size value at an offset. Most have a header of one byte.
+    private static int skip(byte[] bytes, int at, int flagBits) {
+        if (bytes[at] >= 0) {
+            return at + 1 + (bytes[at] >> flagBits);
+        }
+        int header = readVarint(bytes, at);
+        return at + varintBytes(header) + (header >> flagBits);
     }
 
     /// Reads a column whose null bit is set.
