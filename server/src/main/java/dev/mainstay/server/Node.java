@@ -1,5 +1,6 @@
 package dev.mainstay.server;
 
+import com.google.common.annotations.VisibleForTesting;
 import dev.mainstay.consensus.Ballast;
 import dev.mainstay.consensus.CannotStartException;
 import dev.mainstay.consensus.Identity;
@@ -387,6 +388,11 @@ public final class Node implements AutoCloseable {
 
     private boolean hasPeers() {
         return gateway.membership().members().size() > 1;
+    }
+
+    @VisibleForTesting
+    GroupGateway gateway() {
+        return gateway;
     }
 
     /// Reloads the TLS files, and closes connections whose client certificate is no longer trusted.

@@ -416,8 +416,7 @@ final class Appender extends LogAppenderBase {
         var exchange = over.receive();
         isReading = leases.isReading(member);
         recordResponse();
-        // Ratis' onFollowerCommitIndex would also wake all appenders, which have nothing new to
-        // send.
+        // Ratis' onFollowerCommitIndex would also wake all appenders, which have nothing to send.
         getFollower().updateCommitIndex(exchange.reply().getFollowerCommit());
         getLeaderState().onAppendEntriesReply(this, exchange.reply());
         if (getServer().getRaftConf().getPeer(getFollowerId()) != null) {

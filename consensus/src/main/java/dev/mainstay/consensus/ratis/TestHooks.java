@@ -37,8 +37,7 @@ record TestHooks(Map<String, String> properties, RaftPort.NetworkFaults wires, D
 
         @Override
         public long freeBytes(Path directory) throws IOException {
-            // Finding the file store reads all mounts, but only it tells a failure from a full
-            // disk.
+            // Finding the file store reads all mounts, but tells a failure from a full disk.
             long free = directory.toFile().getUsableSpace();
             return free > 0 ? free : Files.getFileStore(directory).getUsableSpace();
         }

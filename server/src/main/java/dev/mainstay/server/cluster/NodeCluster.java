@@ -26,6 +26,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -143,7 +144,11 @@ public final class NodeCluster implements Cluster {
     }
 
     private SortedMap<String, byte[]> ask(List<Member> members, MemberRequest request) {
-        return MemberPoll.ask(members, transport, request, ASK_TIMEOUT);
+        var timeout =
+                members.stream()
+                        .map(member -> gateway.conditions().answerTime(member.id(), ASK_TIMEOUT))
+                        .max(Comparator.naturalOrder());
+        return MemberPoll.ask(members, transport, request, timeout.orElse(ASK_TIMEOUT));
     }
 
     @Override
@@ -154,6 +159,13 @@ public final class NodeCluster implements Cluster {
     @Override
     public List<Node> nodes() {
         return nodes(gateway.membership().members());
+    }
+
+    @Override
+    public List<Node> nodeRoles() {
+        return reports(gateway.membership().members()).stream()
+                .map(report -> statuses.node(report, null))
+                .toList();
     }
 
     @Override
@@ -204,12 +216,15 @@ public final class NodeCluster implements Cluster {
         return gateway.isFenced() ? Site.FENCED : Site.PRIMARY;
     }
 
+    private List<MemberReport> reports(List<Member> members) {
+        return BlockingCalls.ask(() -> gateway.members().collectReports(members, ASK_TIMEOUT));
+    }
+
     private List<Node> nodes(List<Member> members) {
         samplePosition();
-        var reports =
-                BlockingCalls.ask(() -> gateway.members().collectReports(members, ASK_TIMEOUT));
+        var reports = reports(members);
         var up = reports.stream().filter(r -> r.applied() >= 0).map(MemberReport::member).toList();
-        var progress = MemberPoll.ask(up, transport, new LogProgress(), ASK_TIMEOUT);
+        var progress = ask(up, new LogProgress());
         samplePosition();
         return reports.stream()
                 .map(r ->

@@ -275,6 +275,11 @@ public final class ConditionMonitor implements MemberConditions, AutoCloseable {
     }
 
     @Override
+    public boolean isBusy(MemberId member) {
+        return survey.isBusy(local.id, member);
+    }
+
+    @Override
     public boolean isSelfImpaired() {
         return isImpaired(local.id);
     }

@@ -116,6 +116,12 @@ record Survey(List<MemberId> voters, Map<MemberId, ConditionReport> reports) {
                         .anyMatch(voter -> millis >= FACTOR * of(voter).getSyncMillis());
     }
 
+    /// Returns whether a call between two members waits for the event loop of either. A silent
+    /// member may be dead, and does not count.
+    boolean isBusy(MemberId from, MemberId to) {
+        return of(to).getServing() && (of(from).getBusy() || of(to).getBusy());
+    }
+
     boolean hasSlowNetwork(MemberId member) {
         return isWorse(member, Delay.NETWORK, Delay.NETWORK.noticeable);
     }

@@ -150,7 +150,8 @@ public final class GroupGateway implements Gateway {
                         dependencies.machine::store,
                         new SettingWrites(this, settings.requestTimeout),
                         new CascadingReplicas(settings.clusterId, dependencies.machine::store),
-                        new GroupMembers.Self(settings.version, dependencies.isDiskFull));
+                        new GroupMembers.Self(
+                                settings.version, dependencies.isDiskFull, conditions));
         // On the event loop, like all other reads, so that one thread sends all read index rounds.
         var freshness =
                 new Freshness(

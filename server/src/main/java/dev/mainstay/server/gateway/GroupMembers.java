@@ -41,8 +41,8 @@ public final class GroupMembers implements Members {
 
     private static final Duration UPDATE_TIMEOUT = Duration.ofSeconds(10);
 
-    /// What this member reports about itself besides its Raft status.
-    record Self(String version, BooleanSupplier isDiskFull) {}
+    /// What this member knows besides its Raft status.
+    record Self(String version, BooleanSupplier isDiskFull, MemberConditions conditions) {}
 
     private final ReplicatedLog log;
     private final Leadership leadership;
@@ -134,7 +134,7 @@ public final class GroupMembers implements Members {
     @Override
     public List<MemberReport> collectReports(List<Member> members, Duration timeout)
             throws InterruptedException {
-        return new MemberReports(membership(), remote)
+        return new MemberReports(membership(), remote, self.conditions)
                 .collect(members, log.status().self(), ownReport(), timeout);
     }
 

@@ -1,6 +1,8 @@
 package dev.mainstay.server.gateway;
 
+import com.google.common.collect.Comparators;
 import dev.mainstay.consensus.MemberId;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -11,6 +13,9 @@ public interface MemberConditions {
     /// The conditions on a node that has no other members.
     MemberConditions NONE = new MemberConditions() {};
 
+    /// The commands `mainstay` and `etcdctl` wait five seconds for the node that asks.
+    Duration BUSY_ANSWER_TIME = Duration.ofSeconds(4);
+
     /// Returns whether `member` is clearly worse than a majority of the voters, so that clients
     /// should use another node. This is a hint that is seconds old, and proves nothing.
     default boolean isImpaired(MemberId member) {
@@ -20,6 +25,18 @@ public interface MemberConditions {
     /// Returns whether `member` has answered on no port for seconds.
     default boolean isSilent(MemberId member) {
         return false;
+    }
+
+    /// Returns whether `member` is alive, but a call to it waits long for a processor there or
+    /// here.
+    default boolean isBusy(MemberId member) {
+        return false;
+    }
+
+    /// Returns how long to wait for an answer of `member`. A busy member gets more than the usual
+    /// time, or else it would count as down.
+    default Duration answerTime(MemberId member, Duration usual) {
+        return isBusy(member) ? Comparators.max(usual, BUSY_ANSWER_TIME) : usual;
     }
 
     /// Returns [#isImpaired] of this node.

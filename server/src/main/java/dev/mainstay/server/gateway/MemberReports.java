@@ -14,7 +14,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /// Asks members for their reports, in parallel. Blocking.
-record MemberReports(Membership membership, PeerCalls remote) {
+record MemberReports(Membership membership, PeerCalls remote, MemberConditions conditions) {
 
     static final String DOWN = "down";
 
@@ -24,11 +24,12 @@ record MemberReports(Membership membership, PeerCalls remote) {
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             var answers = new ArrayList<Future<Optional<Report>>>();
             for (var member : members) {
+                var time = conditions.answerTime(member.id(), timeout);
                 answers.add(
                         threads.submit(() ->
                                 member.id().equals(self)
                                         ? Optional.of(own)
-                                        : remote.report(member, timeout)));
+                                        : remote.report(member, time)));
             }
             for (var answer : answers) {
                 found.add(get(answer));

@@ -15,6 +15,7 @@ import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.gateway.ClockComparison;
 import dev.mainstay.server.gateway.FormatGate;
 import dev.mainstay.server.gateway.Gateway;
+import dev.mainstay.server.gateway.MemberConditions;
 import dev.mainstay.server.job.Jobs;
 import dev.mainstay.server.pgwire.CancelForwarder;
 import dev.mainstay.server.pgwire.PasswordLogin;
@@ -59,7 +60,7 @@ public final class SqlServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SqlServer.class);
 
     /// How long to wait for another member's answer to a request.
-    private static final long MEMBER_TIMEOUT_MILLIS = 1_000;
+    private static final long MEMBER_TIMEOUT_MILLIS = MemberConditions.BUSY_ANSWER_TIME.toMillis();
 
     /// How long a switchover may hold back lock requests. No transaction writes meanwhile.
     private static final Duration HOLD_BACK = Duration.ofMillis(700);

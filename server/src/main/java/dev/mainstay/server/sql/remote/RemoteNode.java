@@ -115,8 +115,7 @@ final class RemoteNode {
         received++;
         var op = operation(message);
         // The next holder must see what the owner has committed. The wait begins now, so that
-        // queued
-        // releases wait together, and not each for the entries that came during the last wait.
+        // queued releases wait together, and not each for the entries of the last wait.
         var ready = RELEASES.contains(op) ? service.log().whenCaughtUp() : READY;
         if (!isPrompt(op) || !serving.tryAcquire()) {
             enqueue(new Message(message, ready));

@@ -17,8 +17,13 @@ public interface Cluster {
     Position position();
 
     /// Asks all nodes for their status, this one included. Takes up to a second if one does not
-    /// respond.
+    /// respond, and a few seconds if one is busy.
     List<Node> nodes();
+
+    /// Like [#nodes] with half the calls, for a caller that needs no positions in the log.
+    default List<Node> nodeRoles() {
+        return nodes();
+    }
 
     /// Returns an upper bound of the staleness of this node's state, proven without trusting
     /// clocks; -1 if none was ever proven.

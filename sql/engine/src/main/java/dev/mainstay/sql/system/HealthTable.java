@@ -14,7 +14,7 @@ final class HealthTable {
 
     static void read(SystemScan request) {
         var cluster = request.env().engine().cluster();
-        var all = cluster.nodes();
+        var all = cluster.nodeRoles();
         var nodes = all.stream().filter(Node::votes).toList();
         int reachable = (int) nodes.stream().filter(Node::isUp).count();
         int reliable = (int) nodes.stream().filter(cluster::isReliable).count();
