@@ -6,6 +6,7 @@ import dev.mainstay.statemachine.mvcc.KeyRange;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 
 /// Prefetches the ranges that a command will scan, before it is proposed. A disk read then blocks a
 /// storage thread instead of the apply thread, which all commands share.
@@ -28,12 +29,10 @@ public final class ReadAhead {
             propose.run();
             return;
         }
-        long begin = System.nanoTime();
         read(
                 ranges,
                 gateway,
-                () -> {
-                    var taken = Duration.ofNanos(System.nanoTime() - begin);
+                taken -> {
                     if (taken.compareTo(COLD) > 0) {
                         gateway.readAheadElsewhere(
                                 command, taken.multipliedBy(TIMEOUT_FACTOR), propose);
@@ -45,24 +44,27 @@ public final class ReadAhead {
 
     /// Like [#thenPropose], but prefetches on this member only.
     public static void locally(Command command, Gateway gateway, Runnable done) {
-        read(NamedKeys.of(command).ranges(), gateway, done);
+        read(NamedKeys.of(command).ranges(), gateway, _ -> done.run());
     }
 
-    private static void read(List<KeyRange> ranges, Gateway gateway, Runnable done) {
+    /// Gives `done` the time of the reads alone. The wait for a thread says nothing about the disk,
+    /// and would make an overloaded leader call all other members for each command.
+    private static void read(List<KeyRange> ranges, Gateway gateway, Consumer<Duration> done) {
         try {
             gateway.storageThreads()
                     .execute(() -> {
+                        long begin = System.nanoTime();
                         try {
                             gateway.store().readAhead(ranges);
                         } catch (IllegalStateException e) {
                             // A checkpoint has just replaced the store. Apply reads what is
                             // missing.
                         } finally {
-                            done.run();
+                            done.accept(Duration.ofNanos(System.nanoTime() - begin));
                         }
                     });
         } catch (RejectedExecutionException e) {
-            done.run();
+            done.accept(Duration.ZERO);
         }
     }
 }

@@ -29,6 +29,7 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -88,6 +89,7 @@ public final class FakeGateway implements Gateway, Leases, AutoCloseable {
     final AtomicInteger readIndexes = new AtomicInteger();
     final AtomicInteger entries = new AtomicInteger();
     final AtomicInteger readAhead = new AtomicInteger();
+    final AtomicInteger readAheadElsewhere = new AtomicInteger();
 
     /// How long ago the leases were granted.
     volatile long secondsPassed;
@@ -123,6 +125,12 @@ public final class FakeGateway implements Gateway, Leases, AutoCloseable {
     @Override
     public synchronized TxnId newId() {
         return new TxnId(0, ids++);
+    }
+
+    @Override
+    public void readAheadElsewhere(Command command, Duration atMost, Runnable done) {
+        readAheadElsewhere.incrementAndGet();
+        done.run();
     }
 
     @Override

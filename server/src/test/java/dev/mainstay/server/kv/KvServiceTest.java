@@ -18,9 +18,18 @@ import dev.mainstay.client.proto.RequestOp;
 import dev.mainstay.client.proto.TxnRequest;
 import dev.mainstay.client.proto.TxnResponse;
 import dev.mainstay.consensus.ProposalFailure;
+import dev.mainstay.server.gateway.ReadAhead;
 import dev.mainstay.server.gateway.Readiness;
+import dev.mainstay.statemachine.command.Command;
+import dev.mainstay.statemachine.command.KvOp;
+import dev.mainstay.statemachine.mvcc.Key;
+import dev.mainstay.statemachine.mvcc.KeyRange;
+import dev.mainstay.support.Await;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -86,6 +95,31 @@ class KvServiceTest {
         assertThat(etcd.gateway.readAhead).hasValue(0);
         assertThat(etcd.kv().deleteRange(delete("a", "c").build()).getDeleted()).isEqualTo(2);
         assertThat(etcd.gateway.readAhead).hasValue(1);
+    }
+
+    @Test
+    void aWaitForAStorageThread_doesNotMakeOtherMembersReadAhead() {
+        var step =
+                new KvOp.Delete(
+                        new KeyRange(Key.wrap(new byte[] {1}), Key.wrap(new byte[] {9})), false);
+        var command =
+                new Command.KvTxn(etcd.gateway.newId(), 0, List.of(), List.of(step), List.of());
+        etcd.gateway.isOnDisk = true;
+
+        // A pause of the machine during the read itself does count.
+        Await.until(
+                "only this member reads ahead",
+                () -> {
+                    var earlierWork = new CompletableFuture<Void>();
+                    var proposed = new CountDownLatch(1);
+                    etcd.gateway.storageThreads().execute(earlierWork::join);
+                    ReadAhead.thenPropose(command, etcd.gateway, proposed::countDown);
+                    Thread.sleep(50);
+                    earlierWork.complete(null);
+                    proposed.await();
+                    return etcd.gateway.readAheadElsewhere.getAndSet(0) == 0;
+                });
+        assertThat(etcd.gateway.readAhead).hasPositiveValue();
     }
 
     @Test
