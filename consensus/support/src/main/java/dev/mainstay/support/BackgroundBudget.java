@@ -14,6 +14,12 @@ public final class BackgroundBudget {
     public static final BackgroundBudget OF_PROCESS =
             new BackgroundBudget(Runtime.getRuntime().availableProcessors(), System::nanoTime);
 
+    /// Limits no work.
+    private static final BackgroundBudget UNUSED = new BackgroundBudget(1, System::nanoTime);
+
+    private static final ThreadLocal<BackgroundBudget> OF_THREAD =
+            ThreadLocal.withInitial(() -> OF_PROCESS);
+
     static final long PERIOD_NANOS = 250_000_000;
     static final long PAUSE_NANOS_MAX = 100_000_000;
 
@@ -74,6 +80,17 @@ public final class BackgroundBudget {
         periodBegan = clock.getAsLong();
         spentUntil = periodBegan;
         lastRequestAt = periodBegan;
+    }
+
+    /// Returns the budget that the calling thread tells of its requests and commands.
+    public static BackgroundBudget ofThread() {
+        return OF_THREAD.get();
+    }
+
+    /// Keeps the calling thread's requests, which are those of a warm-up, out of [#OF_PROCESS].
+    /// They would slow background work, and their commits in memory would make real ones seem late.
+    public static void ignoreThread() {
+        OF_THREAD.set(UNUSED);
     }
 
     /// Counts a short statement of this node, or an entry with a short commit of any node.

@@ -243,9 +243,10 @@ final class PendingCommands implements AwaitedTransactions {
         for (var result : results) {
             var call = byId.get(result.id());
             if (call != null) {
-                BackgroundBudget.OF_PROCESS.noteCommand(
-                        System.nanoTime() - call.beganNanos,
-                        CommandCodec.isShortTransaction(ByteBuffer.wrap(call.command())));
+                BackgroundBudget.ofThread()
+                        .noteCommand(
+                                System.nanoTime() - call.beganNanos,
+                                CommandCodec.isShortTransaction(ByteBuffer.wrap(call.command())));
                 return;
             }
         }

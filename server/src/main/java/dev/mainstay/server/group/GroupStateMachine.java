@@ -132,7 +132,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
         applyTimes.add(System.nanoTime() - begin);
 
         if (!results.isEmpty() && CommandCodec.isShortTransaction(entry.commands().getLast())) {
-            BackgroundBudget.OF_PROCESS.noteShortRequest();
+            BackgroundBudget.ofThread().noteShortRequest();
         }
         awaited.applied(at, results, applied.advance(index));
         collectGarbage(

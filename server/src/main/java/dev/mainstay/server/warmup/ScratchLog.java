@@ -17,6 +17,7 @@ import dev.mainstay.consensus.ReadIndex;
 import dev.mainstay.consensus.ReplicatedLog;
 import dev.mainstay.consensus.Role;
 import dev.mainstay.consensus.StateMachine;
+import dev.mainstay.support.BackgroundBudget;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -52,6 +53,7 @@ final class ScratchLog implements ReplicatedLog, GroupCommit.Appender {
     @Override
     public void append(byte[] entry, GroupCommit.EntryCallback callback) {
         var at = new LogPosition(TERM, new LogIndex(last.value() + 1));
+        BackgroundBudget.ignoreThread();
         callback.placed();
         callback.committed();
         try {

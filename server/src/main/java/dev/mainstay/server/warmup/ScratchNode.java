@@ -30,6 +30,7 @@ import dev.mainstay.statemachine.feed.ChangeFeed;
 import dev.mainstay.statemachine.mvcc.Position;
 import dev.mainstay.statemachine.storage.ByteStore;
 import dev.mainstay.statemachine.storage.RocksSettings;
+import dev.mainstay.support.BackgroundBudget;
 import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -164,6 +165,7 @@ final class ScratchNode implements AutoCloseable {
         Runnable muted =
                 () -> {
                     MutedThreads.muteCurrent();
+                    BackgroundBudget.ignoreThread();
                     work.run();
                 };
         SqlThreads.unstarted("warmup-sql", muted).start();

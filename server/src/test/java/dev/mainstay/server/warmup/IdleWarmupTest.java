@@ -10,9 +10,11 @@ import dev.mainstay.server.warmup.IdleWarmup.Limits;
 import dev.mainstay.server.warmup.IdleWarmup.Signals;
 import dev.mainstay.server.warmup.client.TypicalTransactions;
 import dev.mainstay.support.Await;
+import dev.mainstay.support.BackgroundBudget;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.DoubleSupplier;
@@ -79,6 +81,24 @@ class IdleWarmupTest {
                 () ->
                         Thread.getAllStackTraces().keySet().stream()
                                 .noneMatch(thread -> thread.getName().startsWith("warmup")));
+    }
+
+    @Test
+    void itsTransactions_doNotSlowTheNodesBackgroundWork() {
+        var signals = new Signals(() -> 0, () -> 0, load(0), () -> -1);
+        try (var warmup = start(limits(Integer.MAX_VALUE), signals)) {
+            Await.until("the warm-up runs", () -> warmup.transactions() > 0);
+
+            // The budget may still hold the requests of an earlier test.
+            Await.until(
+                    "background work has all processors",
+                    () -> {
+                        int before = warmup.transactions();
+                        Thread.sleep(300);
+                        return BackgroundBudget.OF_PROCESS.gauges().equals(Map.of("share", 1.0))
+                                && warmup.transactions() > before;
+                    });
+        }
     }
 
     @Test

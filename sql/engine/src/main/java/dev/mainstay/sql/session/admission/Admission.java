@@ -92,7 +92,7 @@ public final class Admission {
     public void endRequest() {
         if (ticket != null) {
             if (slices == 0) {
-                BackgroundBudget.OF_PROCESS.noteShortRequest();
+                BackgroundBudget.ofThread().noteShortRequest();
             }
             BackgroundPacer.beginWork();
         }
