@@ -14,7 +14,6 @@ import io.grpc.Status;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 
 /// Tracks the gRPC port's open connections, so that all of them can be closed. Called on their
 /// event loop.
@@ -34,6 +33,8 @@ final class GrpcConnections extends ServerTransportFilter {
                         ? connection.toBuilder().set(HAS_JOIN_TOKEN, true).build()
                         : connection;
         open.add(known);
+        // transportTerminated would get other attributes, if a later filter has added to them.
+        PortUnification.whenClosed(known, () -> open.remove(known));
         return known;
     }
 
@@ -47,14 +48,6 @@ final class GrpcConnections extends ServerTransportFilter {
         var why = Status.PERMISSION_DENIED.withDescription("a token is for joining only");
         call.close(why, new Metadata());
         return new ServerCall.Listener<>() {};
-    }
-
-    /// @param connection null if it never spoke gRPC
-    @Override
-    public void transportTerminated(@Nullable Attributes connection) {
-        if (connection != null) {
-            open.remove(connection);
-        }
     }
 
     int count() {

@@ -6,10 +6,12 @@ import dev.mainstay.server.condition.PortProbes;
 import dev.mainstay.server.kv.json.JsonGateway;
 import dev.mainstay.server.kv.watch.TestGateway;
 import dev.mainstay.server.security.MonitorAccess;
+import dev.mainstay.server.sql.grpc.SqlService;
 import dev.mainstay.server.telemetry.Metrics;
 import dev.mainstay.statemachine.feed.ChangeFeed;
 import dev.mainstay.support.Await;
 import dev.mainstay.support.Deadline;
+import io.grpc.BindableService;
 import io.grpc.ConnectivityState;
 import io.grpc.Context;
 import io.grpc.Status;
@@ -21,6 +23,7 @@ import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.stub.StreamObserver;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -95,14 +98,7 @@ class GrpcPortTest {
         var port = new GrpcPort(threads, 7, new Metrics().calls(), null);
         var silent = new Silent();
         var gateway = new TestGateway(new ChangeFeed(1));
-        port.open(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                List.of(silent.bindService()),
-                List.of(),
-                1 << 20,
-                channel ->
-                        new JsonGateway(
-                                channel, gateway, () -> "", 1 << 20, MonitorAccess.ANYBODY));
+        open(port, silent, gateway);
         var channel = port.connect("127.0.0.1:" + port.number());
         try {
             var question = HealthCheckRequest.getDefaultInstance();
@@ -130,14 +126,7 @@ class GrpcPortTest {
         var clientThreads = new NodeThreads();
         var port = new GrpcPort(threads, 7, new Metrics().calls(), null);
         var gateway = new TestGateway(new ChangeFeed(1));
-        port.open(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                List.of(new HealthStatusManager().getHealthService().bindService()),
-                List.of(),
-                1 << 20,
-                channel ->
-                        new JsonGateway(
-                                channel, gateway, () -> "", 1 << 20, MonitorAccess.ANYBODY));
+        open(port, new HealthStatusManager().getHealthService(), gateway);
         var channel =
                 new GrpcPort(clientThreads, 7, new Metrics().calls(), null)
                         .connect("127.0.0.1:" + port.number());
@@ -172,6 +161,31 @@ class GrpcPortTest {
         }
     }
 
+    @Test
+    void aClosedConnection_doesNotDelayAStop_althoughAFilterHasChangedIt() throws Exception {
+        var threads = new NodeThreads();
+        var port = new GrpcPort(threads, 7, new Metrics().calls(), null);
+        var gateway = new TestGateway(new ChangeFeed(1));
+        port.addFilter(SqlService.connectionFilter());
+        open(port, new HealthStatusManager().getHealthService(), gateway);
+        var channel = port.connect("127.0.0.1:" + port.number());
+        try {
+            var _ =
+                    HealthGrpc.newBlockingStub(channel)
+                            .check(HealthCheckRequest.getDefaultInstance());
+            channel.shutdownNow();
+            var deadline = Deadline.in(Duration.ofSeconds(30));
+
+            port.drain(deadline);
+
+            assertThat(deadline.hasPassed()).isFalse();
+        } finally {
+            port.close();
+            gateway.close();
+            threads.close();
+        }
+    }
+
     /// A client sends calls only over connections that are ready.
     @Test
     void aHeldConnection_isNotReady_andServesItsCallsOnceReleased() throws Exception {
@@ -184,14 +198,7 @@ class GrpcPortTest {
             checks.release();
             return isHolding.get();
         });
-        port.open(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                List.of(new HealthStatusManager().getHealthService().bindService()),
-                List.of(),
-                1 << 20,
-                channel ->
-                        new JsonGateway(
-                                channel, gateway, () -> "", 1 << 20, MonitorAccess.ANYBODY));
+        open(port, new HealthStatusManager().getHealthService(), gateway);
         var channel = port.connect("127.0.0.1:" + port.number());
         try {
             var answer =
@@ -212,6 +219,18 @@ class GrpcPortTest {
             gateway.close();
             threads.close();
         }
+    }
+
+    private static void open(GrpcPort port, BindableService service, TestGateway gateway)
+            throws IOException {
+        port.open(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                List.of(service.bindService()),
+                List.of(),
+                1 << 20,
+                channel ->
+                        new JsonGateway(
+                                channel, gateway, () -> "", 1 << 20, MonitorAccess.ANYBODY));
     }
 
     /// Answers nothing.

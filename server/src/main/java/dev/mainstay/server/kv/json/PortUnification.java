@@ -13,6 +13,7 @@ import io.netty.channel.ChannelHandler;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AsciiString;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -84,6 +85,12 @@ public final class PortUnification {
             // Bypass gRPC's handler, which would wait for its streams to end.
             var _ = first.close();
         }
+    }
+
+    /// Runs `action` on the event loop once the network connection with these attributes is closed.
+    public static void whenClosed(Attributes connection, Runnable action) {
+        var closed = Objects.requireNonNull(connection.get(CONNECTION)).closeFuture();
+        var _ = closed.addListener(_ -> action.run());
     }
 
     /// Waits until the connection is closed. Not on the event loop.
