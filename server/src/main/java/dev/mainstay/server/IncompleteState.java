@@ -13,11 +13,11 @@ import java.util.function.Supplier;
 record IncompleteState(ReplicatedLog log, Supplier<Store> store) {
 
     private static final String LAST_SECOND =
-            "has met no leader since its start: if it lost power, it may lack the commits of its"
+            "has not yet caught up with a leader: if it lost power, it may lack the commits of its"
                     + " last second";
     private static final String UNKNOWN =
-            "has met no leader since its start, and may lack any number of commits that it had"
-                    + " shown before";
+            "has not yet caught up with a leader: until then, it may lack any number of commits"
+                    + " that it had shown before";
 
     /// Returns the warnings for the journal and for `ha.health`.
     List<String> warnings() {

@@ -82,8 +82,8 @@ class RestartTest {
         Files.delete(node.directory().resolve("db.applied.synced"));
         node.start();
         node.awaitJournal("ready to accept");
-        assertThat(node.journal()).contains("has met no leader since its start");
-        node.awaitSql("SELECT detail FROM ha.health", ".*n0 has met no leader since its start.*");
+        assertThat(node.journal()).contains("has not yet caught up with a leader");
+        node.awaitSql("SELECT detail FROM ha.health", ".*n0 has not yet caught up with a leader.*");
         var refused = node.attempt("backup", backup);
         assertThat(refused.exit()).isNotZero();
         assertThat(refused.err()).contains("may lack any number of commits");
