@@ -217,6 +217,19 @@ class TransactionTest {
     }
 
     @Test
+    void manyNewCounters_displaceTheBlockOfAnIdleOne() {
+        var idle = bytes("idle");
+        assertThat(transactions.allocate(idle, 1)).isEqualTo(1);
+        assertThat(transactions.allocate(idle, 1)).isEqualTo(2);
+
+        for (int i = 0; i < 45_000; i++) {
+            assertThat(transactions.allocate(bytes("rows " + i), 1)).isEqualTo(1);
+        }
+
+        assertThat(transactions.allocate(idle, 1)).isEqualTo(5);
+    }
+
+    @Test
     void take_neverGivesANumberTwice() {
         var counter = bytes("oids");
 

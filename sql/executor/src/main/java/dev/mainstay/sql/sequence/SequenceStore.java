@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +50,14 @@ final class SequenceStore {
     /// wait.
     private static final int RESERVATIONS_PER_BLOCK = 20;
 
+    /// A block is forgotten once so many others were created since its last use. Its sequence was
+    /// probably dropped, and otherwise skips the rest of the block.
+    private static final int NEWER_BLOCKS_MAX = 32_768;
+
+    private static final int BLOCKS_BETWEEN_SWEEPS = 1_024;
+
     private final ReplicatedStore replica;
+    private final AtomicLong createdBlocks = new AtomicLong();
 
     /// By storage number.
     private final Map<Integer, Block> blocks = new ConcurrentHashMap<>();
@@ -58,6 +66,9 @@ final class SequenceStore {
     private final class Block {
 
         private final ReservationLock lock = new ReservationLock(replica);
+
+        /// The value of `createdBlocks` at the last use. Volatile: written without the lock.
+        private volatile long lastUse = createdBlocks.incrementAndGet();
 
         private @Nullable Position position;
 
@@ -89,11 +100,23 @@ final class SequenceStore {
     }
 
     private Block block(SequenceDefinition target) {
+        long created = createdBlocks.get();
+        var block = blocks.get(target.storage());
+        if (block != null) {
+            block.lastUse = created;
+            return block;
+        }
+        if (created % BLOCKS_BETWEEN_SWEEPS == 0) {
+            blocks.values().removeIf(old -> created - old.lastUse >= NEWER_BLOCKS_MAX);
+        }
         return blocks.computeIfAbsent(target.storage(), _ -> new Block());
     }
 
     long next(SequenceDefinition target) {
-        var block = block(target);
+        return next(target, block(target));
+    }
+
+    private long next(SequenceDefinition target, Block block) {
         return block.lock.call(() -> {
             if (!isUsable(block, target)) {
                 reserve(target, block);
@@ -111,7 +134,7 @@ final class SequenceStore {
     SequenceRange nextRange(SequenceDefinition target, int wanted) {
         var block = block(target);
         return block.lock.call(() -> {
-            long first = next(target);
+            long first = next(target, block);
             int further = target.definition().isCycling() ? 0 : Math.min(wanted - 1, block.left);
             advance(target, block, further);
             block.ticket = ThreadLocalRandom.current().nextLong() | 1;
@@ -338,13 +361,15 @@ final class SequenceStore {
 
     /// Returns the position that `SELECT … FROM` the sequence shows.
     Position position(SequenceDefinition target) {
-        var block = block(target);
-        return block.lock.call(() -> position(target, block, row(target)));
+        var block = blocks.get(target.storage());
+        return block == null
+                ? stored(target, row(target))
+                : block.lock.call(() -> position(target, block, row(target)));
     }
 
     /// Returns how many values this node can hand out without another commit.
     int reserved(SequenceDefinition target) {
-        var block = block(target);
-        return block.lock.call(() -> isUsable(block, target) ? block.left : 0);
+        var block = blocks.get(target.storage());
+        return block == null ? 0 : block.lock.call(() -> isUsable(block, target) ? block.left : 0);
     }
 }

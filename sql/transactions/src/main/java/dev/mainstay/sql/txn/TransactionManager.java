@@ -1,6 +1,7 @@
 package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.memory.BoundedCache;
 import dev.mainstay.sql.spill.TempDirectory;
 import dev.mainstay.sql.txn.lock.DatabaseKeys;
 import dev.mainstay.sql.txn.owner.LeaderLocks;
@@ -19,9 +20,8 @@ import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.mvcc.VersionRecords;
 import dev.mainstay.statemachine.tuning.Thresholds;
 import java.nio.ByteBuffer;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
@@ -52,15 +52,18 @@ public final class TransactionManager {
     private final EarlyLockRelease earlyRelease;
     private final ExportedSnapshots exported = new ExportedSnapshots();
 
-    /// For each counter, the unused rest of the block reserved through the log. Guarded by
-    /// `blocksLock`.
-    private final Map<Key, Block> blocks = new HashMap<>();
+    /// For each counter in use, the unused rest of the block reserved through the log. The counters
+    /// of dropped tables are evicted in time. Guarded by `blocksLock`.
+    private final BoundedCache<Key, Block> blocks = new BoundedCache<>(8 << 20);
 
     private final ReservationLock blocksLock;
 
     private final MoveCleanup moves;
 
-    private record Block(long next, long end, long size) {}
+    private record Block(long next, long end, long size) {
+        /// The size of a block and its key.
+        static final int BYTES = 96;
+    }
 
     public TransactionManager(ReplicatedStore store, TempDirectory temp) {
         this(store, temp, HEAP_BYTES);
@@ -321,13 +324,13 @@ public final class TransactionManager {
     public long allocate(byte[] counter, long count) {
         var key = Key.wrap(counter);
         return blocksLock.call(() -> {
-            var block = blocks.getOrDefault(key, new Block(0, 0, 0));
+            var block = Objects.requireNonNullElse(blocks.get(key), new Block(0, 0, 0));
             if (block.end - block.next < count) {
                 long size = Math.max(count, Math.min(BLOCK_MAX, block.size * 2 + 1));
                 long first = reserve(counter, size);
                 block = new Block(first, first + size, size);
             }
-            blocks.put(key, new Block(block.next + count, block.end, block.size));
+            blocks.put(key, new Block(block.next + count, block.end, block.size), Block.BYTES);
             return block.next;
         });
     }
