@@ -22,6 +22,7 @@ final class RowCacheRaceTest {
     private static final int BATCHES = Integer.getInteger("batches", 1_000);
     private static final int ROWS = 1_000;
     private static final int READERS = 4;
+    private static final int CHANGED_PAGES_MIN = 100;
 
     @TempDir Path directory;
 
@@ -47,7 +48,7 @@ final class RowCacheRaceTest {
                     readers.add(threads.submit(() -> read(store, random)));
                 }
                 var random = new SplittableRandom(44);
-                for (int i = 0; i < BATCHES && readers.stream().noneMatch(Future::isDone); i++) {
+                for (int i = 0; needsBatch(i) && readers.stream().noneMatch(Future::isDone); i++) {
                     write(store, random, i);
                     while (rounds.get() < i && readers.stream().noneMatch(Future::isDone)) {
                         LockSupport.parkNanos(100_000);
@@ -60,7 +61,13 @@ final class RowCacheRaceTest {
                 reader.get();
             }
         }
-        assertThat(changedPages).hasPositiveValue();
+        assertThat(changedPages).hasValueGreaterThanOrEqualTo(CHANGED_PAGES_MIN);
+    }
+
+    /// Pages are loaded by chance, so the writer goes on until enough reads have met its changes.
+    private boolean needsBatch(int number) {
+        return number < BATCHES
+                || (changedPages.get() < CHANGED_PAGES_MIN && number < 50L * BATCHES);
     }
 
     private static String name(int number) {
