@@ -1,4 +1,4 @@
-/// Which release and which build a node runs: [Build].
+/// Which release and which build a node runs: [Build]. [RepackJars] is a step of packaging.
 @NullMarked
 package dev.mainstay.server.release;
 
