@@ -1,4 +1,5 @@
-/// Which release and which build a node runs: [Build]. [RepackJars] is a step of packaging.
+/// Which release and which build a node runs: [Build]. [UnsignJars] and [RepackJars] are steps of
+/// the build.
 @NullMarked
 package dev.mainstay.server.release;
 

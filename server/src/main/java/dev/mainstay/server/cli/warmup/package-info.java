@@ -1,5 +1,4 @@
-/// The build's training run for the class cache: [WarmupCommand], [WarmupLoad], [WarmupSql]. Before
-/// the run, [UnsignJars] makes all libraries fit for the cache.
+/// The build's training run for the class cache: [WarmupCommand], [WarmupLoad], [WarmupSql].
 @NullMarked
 package dev.mainstay.server.cli.warmup;
 

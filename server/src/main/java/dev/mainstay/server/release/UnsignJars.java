@@ -1,4 +1,4 @@
-package dev.mainstay.server.cli.warmup;
+package dev.mainstay.server.release;
 
 import java.io.IOException;
 import java.nio.file.FileSystems;
