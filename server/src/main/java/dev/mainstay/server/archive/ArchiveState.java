@@ -51,6 +51,7 @@ final class ArchiveState {
     private final Gateway gateway;
     private final InstantSource clock;
     private final SettingCache<Epochs> epochs;
+    private final SettingCache<ArchiveStatus> cachedStatus;
 
     /// A restore point that waits for the archiver.
     record PendingPoint(String setting, long lsn, String name) {}
@@ -64,6 +65,7 @@ final class ArchiveState {
         this.gateway = gateway;
         this.clock = clock;
         epochs = new SettingCache<>(gateway::store, Epochs::of);
+        cachedStatus = new SettingCache<>(gateway::store, view -> parse(view.setting(STATUS)));
     }
 
     long nowMicros() {
@@ -98,6 +100,11 @@ final class ArchiveState {
 
     ArchiveStatus status() {
         return parse(read(STATUS));
+    }
+
+    /// Like [#status], but cheap enough to poll. It may lack the entry that is just being applied.
+    ArchiveStatus cachedStatus() {
+        return cachedStatus.get();
     }
 
     private ArchiveStatus parse(byte @Nullable [] stored) {

@@ -127,7 +127,7 @@ final class MemberArchiver implements ArchiveTask {
 
     @Override
     public void step(ArchiveSettings settings, TransferMonitor monitor) {
-        var status = state.status();
+        var status = state.cachedStatus();
         // A member that replays its log sees requests that are long past.
         if (!status.isOpen() || !takesPart(gateway) || gateway.isStarting()) {
             return;

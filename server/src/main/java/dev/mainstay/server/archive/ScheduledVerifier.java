@@ -45,7 +45,7 @@ final class ScheduledVerifier implements ArchiveTask {
 
     @Override
     public void step(ArchiveSettings settings, TransferMonitor monitor) throws IOException {
-        var status = state.status();
+        var status = state.cachedStatus();
         if (!isVerifier(status)) {
             beginRound();
             return;
