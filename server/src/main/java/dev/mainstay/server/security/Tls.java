@@ -382,7 +382,7 @@ public final class Tls {
 
     private static boolean isTrusted(X509Certificate[] chain, ReloadableTrustManager by) {
         try {
-            by.checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
+            by.recheckClient(chain);
             return true;
         } catch (CertificateException e) {
             for (Throwable cause = e; cause != null; cause = cause.getCause()) {

@@ -81,6 +81,20 @@ class TlsTest {
                 .hasMessageContaining("none of our authorities signed");
     }
 
+    @Test
+    void aChainThatHasPassed_isRefusedOnceItIsRevoked() throws IOException {
+        var ours = new OwnAuthority(folder);
+        var gone = ours.client("gone");
+        var tls = Tls.open(ours.first());
+        assertThat(isTaken(gone, tls)).isTrue();
+
+        var _ = ours.authority().revoke(gone.certificate());
+        tls.reload();
+
+        assertThat(isTaken(gone, tls)).isFalse();
+        assertThat(isTaken(gone, tls)).as("the next call").isFalse();
+    }
+
     /// Such lists remain after a restore, or after an old certificate authority was retired.
     @Test
     void listsOfAnotherAuthority_inTheOwnFolder_stopNothing() throws IOException {
