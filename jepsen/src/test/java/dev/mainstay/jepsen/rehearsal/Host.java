@@ -115,9 +115,9 @@ final class Host {
 
     /// @param options those of a first start, if any
     void start(String... options) throws IOException {
-        // A separate session keeps Ctrl-C from the node.
-        var line = new ArrayList<>(List.of("setsid"));
-        line.addAll(line("server"));
+        // The node stays in this session. Linux gives each session an equal share of busy
+        // processors, so the leader would get no more than a standby that only compiles.
+        var line = new ArrayList<>(line("server"));
         line.addAll(List.of(options));
         var builder = new ProcessBuilder(line).redirectErrorStream(true);
         builder.environment().putAll(environment());
