@@ -114,13 +114,24 @@ final class Members {
         var ranks = new HashMap<String, Integer>();
         for (var address : addresses()) {
             int health = Liveness.ofSql(address).isSilent() ? 8 : hasFailed(address) ? 4 : 0;
-            int role = hasRole(address, wantsFollower) ? 0 : isUnexplored(address) ? 1 : 2;
-            ranks.put(address, health + role);
+            ranks.put(address, health + roleRank(address, wantsFollower));
         }
         var all = new ArrayList<>(ranks.keySet());
         Collections.shuffle(all);
         all.sort(Comparator.comparing(address -> ranks.getOrDefault(address, 0)));
         return all;
+    }
+
+    /// Returns 0 for the wanted role, and 3 for a node of another cluster, such as a second site.
+    /// Only a whole login shows that such a node cannot take over a session.
+    private int roleRank(String address, boolean wantsFollower) {
+        if (hasRole(address, wantsFollower)) {
+            return 0;
+        }
+        if (isUnexplored(address)) {
+            return 1;
+        }
+        return newest.members.contains(advertised.getOrDefault(address, address)) ? 2 : 3;
     }
 
     /// Returns whether a session has no reason to leave this address.
