@@ -77,7 +77,7 @@ public final class NettyTransport implements Transport {
 
     /// Detaches calls from the caller's gRPC context. If the application is itself serving a gRPC
     /// call, our call would inherit that call's cancellation and deadline, which would look like a
-    /// node failure.
+    /// node failure. Also lets the calls outlive the event loop.
     private static final class RootContextInterceptor implements ClientInterceptor {
 
         @Override
@@ -85,7 +85,7 @@ public final class NettyTransport implements Transport {
                 MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
             var callers = Context.ROOT.attach();
             try {
-                return next.newCall(method, options);
+                return new CloseTolerantCall<>(next.newCall(method, options));
             } finally {
                 Context.ROOT.detach(callers);
             }
