@@ -3,6 +3,7 @@ package dev.mainstay.consensus;
 import dev.mainstay.consensus.ProposalFailure.Reason;
 import dev.mainstay.consensus.ProposalFailure.Refused;
 import dev.mainstay.consensus.ProposalFailure.Unknown;
+import dev.mainstay.support.ConvoyFreeLock;
 import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -159,7 +160,7 @@ public final class GroupCommit implements AutoCloseable {
     private long wakeNanos;
 
     /// Guards the fields below it.
-    private final ReentrantLock lock = new ReentrantLock();
+    private final ReentrantLock lock = new ConvoyFreeLock();
 
     private final ArrayDeque<QueuedCommand> queue = new ArrayDeque<>();
     private long queueBytes;

@@ -1,5 +1,6 @@
 package dev.mainstay.server.group;
 
+import dev.mainstay.support.ConvoyFreeLock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.PriorityQueue;
@@ -34,7 +35,7 @@ public final class AppliedIndex {
 
     private record Waiting(long index, Waiter waiter) {}
 
-    private final ReentrantLock lock = new ReentrantLock();
+    private final ReentrantLock lock = new ConvoyFreeLock();
 
     /// Guarded by `lock`.
     private int sweepAt = SWEEP_MIN;

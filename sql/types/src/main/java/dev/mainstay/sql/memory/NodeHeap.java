@@ -4,6 +4,7 @@ import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.statemachine.storage.RowCache;
+import dev.mainstay.support.ConvoyFreeLock;
 import dev.mainstay.support.Deadline;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import javax.management.NotificationEmitter;
@@ -85,7 +87,7 @@ public final class NodeHeap {
     /// `shortageLock`.
     private volatile boolean isShort;
 
-    private final Object shortageLock = new Object();
+    private final ReentrantLock shortageLock = new ConvoyFreeLock();
 
     /// Data that the node can derive again, and gives up before a session gets an error.
     public interface Releasable {
@@ -140,7 +142,8 @@ public final class NodeHeap {
     private void noteShortage() {
         boolean isNow;
         // An earlier measurement must not overwrite a later one of another thread.
-        synchronized (shortageLock) {
+        shortageLock.lock();
+        try {
             isNow = !isFree(0);
             if (isNow && !isShort) {
                 Interrupts.raise();
@@ -148,6 +151,8 @@ public final class NodeHeap {
                 Interrupts.lower();
             }
             isShort = isNow;
+        } finally {
+            shortageLock.unlock();
         }
         if (!isNow) {
             users.clearRefusals();

@@ -5,6 +5,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.spill.TempDirectory;
 import dev.mainstay.sql.txn.lock.LockQueue.Waiter;
 import dev.mainstay.statemachine.mvcc.Key;
+import dev.mainstay.support.ConvoyFreeLock;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -37,7 +38,7 @@ public final class LockTable {
     /// An estimate of the heap bytes of one lock.
     public static final long LOCK_BYTES = 400;
 
-    private final ReentrantLock monitor = new ReentrantLock();
+    private final ReentrantLock monitor = new ConvoyFreeLock();
     private final Map<Key, LockQueue> queues = new HashMap<>();
 
     /// The waiting request of each session, by process id. A session has several owners, but waits

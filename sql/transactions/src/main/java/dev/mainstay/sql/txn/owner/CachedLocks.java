@@ -3,6 +3,7 @@ package dev.mainstay.sql.txn.owner;
 import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.LockTable;
 import dev.mainstay.statemachine.mvcc.Key;
+import dev.mainstay.support.ConvoyFreeLock;
 import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,7 +37,7 @@ public final class CachedLocks {
     private static final long CHECK_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
 
     /// Guards the fields below and those of the caches. Taken before the lock table's monitor.
-    private final ReentrantLock monitor = new ReentrantLock();
+    private final ReentrantLock monitor = new ConvoyFreeLock();
 
     private final Condition returned = monitor.newCondition();
     private final List<Cache> caches = new ArrayList<>();
