@@ -22,12 +22,17 @@ class ConvoyFreeLockTest {
     @Test
     void aWaiter_passesAnEarlierOneThatGetsNoProcessor() throws InterruptedException {
         var isBusy = new AtomicBoolean(true);
-        lock.lock();
-        var starved = startWaiter(Thread.ofVirtual(), () -> {});
+        Thread starved;
         try {
-            occupyCarriers(isBusy);
-            var later = startWaiter(Thread.ofPlatform().daemon(), () -> {});
-            lock.unlock();
+            Thread later;
+            lock.lock();
+            try {
+                starved = startWaiter(Thread.ofVirtual(), () -> {});
+                occupyCarriers(isBusy);
+                later = startWaiter(Thread.ofPlatform().daemon(), () -> {});
+            } finally {
+                lock.unlock();
+            }
 
             assertThat(later.join(PATIENCE)).isTrue();
             assertThat(starved.isAlive()).isTrue();
@@ -40,16 +45,19 @@ class ConvoyFreeLockTest {
     @Test
     void anInterrupt_doesNotEndTheWait_andIsKept() throws InterruptedException {
         var isHeldAndInterrupted = new AtomicBoolean();
+        Runnable note =
+                () ->
+                        isHeldAndInterrupted.set(
+                                lock.isHeldByCurrentThread() && Thread.interrupted());
+        Thread waiter;
         lock.lock();
-        var waiter =
-                startWaiter(
-                        Thread.ofPlatform().daemon(),
-                        () ->
-                                isHeldAndInterrupted.set(
-                                        lock.isHeldByCurrentThread() && Thread.interrupted()));
-        waiter.interrupt();
-        Await.until(() -> !waiter.isInterrupted());
-        lock.unlock();
+        try {
+            waiter = startWaiter(Thread.ofPlatform().daemon(), note);
+            waiter.interrupt();
+            Await.until(() -> !waiter.isInterrupted());
+        } finally {
+            lock.unlock();
+        }
 
         assertThat(waiter.join(PATIENCE)).isTrue();
         assertThat(isHeldAndInterrupted).isTrue();
