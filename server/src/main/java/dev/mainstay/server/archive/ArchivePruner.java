@@ -26,6 +26,7 @@ import org.slf4j.LoggerFactory;
 /// [OldTimelines].
 ///
 /// Belongs to the [LeaderArchiver]'s thread, which runs it only while no base backup is requested.
+/// A deposed leader's request may still be applied meanwhile, so each deletion checks again.
 ///
 /// The newest whole base backup from before the retention period stays, with everything after it.
 /// Base backups are deleted first, so that an interrupted run leaves none that lacks its files or
@@ -39,6 +40,9 @@ final class ArchivePruner {
 
     private final ArchiveState state;
     private final Deque<String> obsolete = new ArrayDeque<>();
+
+    /// The newest request for a base backup before the listing that has found `obsolete`.
+    private ArchiveStatus.Backup beforeListing = ArchiveStatus.Backup.NONE;
 
     /// The old timeline that is being deleted, and its remaining files.
     private @Nullable ArchiveFolder old;
@@ -69,6 +73,7 @@ final class ArchivePruner {
             long quarter = TimeUnit.NANOSECONDS.convert(settings.retention().dividedBy(4));
             long nanos = Math.clamp(quarter, TimeUnit.SECONDS.toNanos(1), PERIOD_NANOS_MAX);
             due = Deadline.in(Duration.ofNanos(nanos));
+            beforeListing = state.status().backup();
             var listing = timeline.list();
             long start =
                     RetentionPeriod.start(
@@ -93,6 +98,11 @@ final class ArchivePruner {
             state.proveLeadership(term);
         }
         while (!obsolete.isEmpty() && !sliceEnd.hasPassed()) {
+            if (isListingOutdated()) {
+                obsolete.clear();
+                runSoon();
+                break;
+            }
             timeline.delete(obsolete.remove());
             monitor.transferred(0);
         }
@@ -101,6 +111,12 @@ final class ArchivePruner {
             monitor.transferred(0);
         }
         return !obsolete.isEmpty();
+    }
+
+    /// Returns whether a base backup may have uploaded or reused files that seemed obsolete.
+    private boolean isListingOutdated() {
+        return beforeListing.isPending()
+                || state.status().backup().request() != beforeListing.request();
     }
 
     /// Returns the time from which the cluster's own timeline must stay restorable; empty if a

@@ -111,6 +111,22 @@ class LeaderArchiverTest implements RecoveryProgress {
     }
 
     @Test
+    void aBaseBackup_keepsItsFiles_ifADeposedLeaderRequestsItDuringPruning() throws IOException {
+        var own = new ArchiveFolder(files, cluster.status().timeline());
+        cluster.commit(random);
+        cluster.elect();
+        cluster.duringPruning(() -> {
+            cluster.applyLateRequest();
+            cluster.runMember();
+        });
+        cluster.runLeader();
+        assertThat(own.whole(own.backups())).hasSize(2);
+
+        cluster.runLeader();
+        assertThat(own.whole(own.backups())).hasSize(2);
+    }
+
+    @Test
     void anArchiveThatTheClusterHasLeft_saysSo_untilTheClusterReturns() throws IOException {
         cluster.commit(random);
         cluster.runLeader(settings(""));

@@ -33,6 +33,7 @@ import dev.mainstay.statemachine.command.CommandCodec;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.ClockJumps;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
@@ -96,6 +97,13 @@ final class SimulatedCluster implements AutoCloseable {
 
     /// The leader lacks the entries up to this index, which another member may still have.
     private long leaderLacks = -1;
+
+    /// What happens before the next call of a gateway's method, by the method's name.
+    private final Map<String, Work> interruptions = new HashMap<>();
+
+    interface Work {
+        void run() throws IOException;
+    }
 
     /// @param history ends with the state in `image`, or with the one that it was restored from
     SimulatedCluster(World world, long id, boolean isTrial, Path image, ModelHistory history) {
@@ -331,6 +339,19 @@ final class SimulatedCluster implements AutoCloseable {
         }
     }
 
+    /// Runs `work` when the pruner has next listed the base backups, and not yet their files.
+    void duringPruning(Work work) {
+        interruptions.put("clock", work);
+    }
+
+    /// Applies a request for a base backup that the leader has not made.
+    void applyLateRequest() throws IOException {
+        var request =
+                new ArchiveStatus.Backup(
+                        store.position().index(), SELF.id().toString(), true, "", 0);
+        state.update(term, status -> status.with(request));
+    }
+
     void runVerifier() throws IOException {
         new ScheduledVerifier(gateway, state, world.config)
                 .step(world.settings, TransferMonitor.NONE);
@@ -355,6 +376,11 @@ final class SimulatedCluster implements AutoCloseable {
     }
 
     private @Nullable Object answer(String method, Object[] arguments) {
+        try {
+            Objects.requireNonNullElse(interruptions.remove(method), () -> {}).run();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
         return switch (method) {
             case "store" -> store;
             case "clusterId" -> id;
