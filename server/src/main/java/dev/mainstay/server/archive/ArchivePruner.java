@@ -26,7 +26,8 @@ import org.slf4j.LoggerFactory;
 /// [OldTimelines].
 ///
 /// Belongs to the [LeaderArchiver]'s thread, which runs it only while no base backup is requested.
-/// A deposed leader's request may still be applied meanwhile, so each deletion checks again.
+/// A request that has timed out, or that a deposed leader has made, may still be on its way into
+/// the log. The pruner invalidates such requests between its listing and its first deletion.
 ///
 /// The newest whole base backup from before the retention period stays, with everything after it.
 /// Base backups are deleted first, so that an interrupted run leaves none that lacks its files or
@@ -40,9 +41,6 @@ final class ArchivePruner {
 
     private final ArchiveState state;
     private final Deque<String> obsolete = new ArrayDeque<>();
-
-    /// The newest request for a base backup before the listing that has found `obsolete`.
-    private ArchiveStatus.Backup beforeListing = ArchiveStatus.Backup.NONE;
 
     /// The old timeline that is being deleted, and its remaining files.
     private @Nullable ArchiveFolder old;
@@ -73,7 +71,7 @@ final class ArchivePruner {
             long quarter = TimeUnit.NANOSECONDS.convert(settings.retention().dividedBy(4));
             long nanos = Math.clamp(quarter, TimeUnit.SECONDS.toNanos(1), PERIOD_NANOS_MAX);
             due = Deadline.in(Duration.ofNanos(nanos));
-            beforeListing = state.status().backup();
+            var beforeListing = state.status().backup();
             var listing = timeline.list();
             long start =
                     RetentionPeriod.start(
@@ -91,6 +89,11 @@ final class ArchivePruner {
                 findOldTimeline(timeline, settings, start);
                 findObsolete(timeline, listing, horizon.getAsLong());
             }
+            if (!obsolete.isEmpty() && !state.invalidateLateRequests(term, beforeListing)) {
+                // A base backup may have uploaded or reused files that seemed obsolete.
+                obsolete.clear();
+                runSoon();
+            }
             timeline.files().deleteUnfinished(timeline.name());
         }
         var sliceEnd = Deadline.in(SLICE);
@@ -98,11 +101,7 @@ final class ArchivePruner {
             state.proveLeadership(term);
         }
         while (!obsolete.isEmpty() && !sliceEnd.hasPassed()) {
-            if (isListingOutdated()) {
-                obsolete.clear();
-                runSoon();
-                break;
-            }
+            state.requireTerm(term);
             timeline.delete(obsolete.remove());
             monitor.transferred(0);
         }
@@ -111,12 +110,6 @@ final class ArchivePruner {
             monitor.transferred(0);
         }
         return !obsolete.isEmpty();
-    }
-
-    /// Returns whether a base backup may have uploaded or reused files that seemed obsolete.
-    private boolean isListingOutdated() {
-        return beforeListing.isPending()
-                || state.status().backup().request() != beforeListing.request();
     }
 
     /// Returns the time from which the cluster's own timeline must stay restorable; empty if a

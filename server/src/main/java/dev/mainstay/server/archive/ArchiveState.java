@@ -113,7 +113,9 @@ final class ArchiveState {
         return status != null && status.owner().equals(owner) ? status : ArchiveStatus.off(owner);
     }
 
-    /// Changes the status, if this member still leads in `term` and nobody else changes it.
+    /// Changes the status, if this member still leads in `term` and nobody else changes it. The
+    /// write may be applied after a timeout or in a later term, but only to the status that it
+    /// read.
     void update(long term, UnaryOperator<ArchiveStatus> change) throws IOException {
         var stored = read(STATUS);
         var before = parse(stored);
@@ -122,6 +124,17 @@ final class ArchiveState {
             requireTerm(term);
             write(STATUS, Json.GSON.toJson(after), stored == null ? new byte[0] : stored);
         }
+    }
+
+    /// Makes every request for a base backup fail that is not applied yet, by giving the finished
+    /// request `last` a new number. Returns false if `last` is pending, or no longer the newest.
+    boolean invalidateLateRequests(long term, ArchiveStatus.Backup last) throws IOException {
+        if (last.isPending()) {
+            return false;
+        }
+        var renumbered = last.withRequest(gateway.store().position().index());
+        update(term, status -> status.backup().equals(last) ? status.with(renumbered) : status);
+        return status().backup().equals(renumbered);
     }
 
     /// Returns a member's report about a timeline, which is blank if it has made none.

@@ -58,6 +58,10 @@ record ArchiveStatus(
     record Backup(
             long request, String member, boolean isPending, String problem, long newestMicros) {
         static final Backup NONE = new Backup(0, "", false, "", 0);
+
+        Backup withRequest(long number) {
+            return new Backup(number, member, isPending, problem, newestMicros);
+        }
     }
 
     static ArchiveStatus off(String owner) {

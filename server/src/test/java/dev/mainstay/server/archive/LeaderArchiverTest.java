@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.mainstay.server.archive.SimulatedCluster.World;
 import dev.mainstay.server.archive.folder.ArchiveFolder;
 import dev.mainstay.server.archive.folder.ArchiveReader;
+import dev.mainstay.server.archive.folder.BackupManifest;
 import dev.mainstay.server.archive.folder.EpochClaim;
 import dev.mainstay.server.archive.folder.EpochClaims;
 import dev.mainstay.server.archive.recovery.RecoveryPlan;
@@ -116,7 +117,7 @@ class LeaderArchiverTest implements RecoveryProgress {
         cluster.commit(random);
         cluster.elect();
         cluster.duringPruning(() -> {
-            cluster.applyLateRequest();
+            cluster.delayRequest().run();
             cluster.runMember();
         });
         cluster.runLeader();
@@ -124,6 +125,22 @@ class LeaderArchiverTest implements RecoveryProgress {
 
         cluster.runLeader();
         assertThat(own.whole(own.backups())).hasSize(2);
+    }
+
+    @Test
+    void aDelayedRequestForABaseBackup_fails_onceThePrunerDeletes() throws IOException {
+        var own = new ArchiveFolder(files, cluster.status().timeline());
+        own.touch(BackupManifest.CONTENTS + "/unused");
+        var request = cluster.delayRequest();
+        cluster.elect();
+        var wasPending = new ArrayList<Boolean>();
+        cluster.runLeader(_ -> {
+            if (wasPending.isEmpty() && !own.contents().containsKey("unused")) {
+                request.run();
+                wasPending.add(cluster.status().backup().isPending());
+            }
+        });
+        assertThat(wasPending).containsExactly(false);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.mainstay.server.archive;
 
+import com.google.gson.Gson;
 import dev.mainstay.consensus.CommittedEntry;
 import dev.mainstay.consensus.EntriesGoneException;
 import dev.mainstay.consensus.EntryCodec;
@@ -37,6 +38,7 @@ import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -332,6 +334,10 @@ final class SimulatedCluster implements AutoCloseable {
         leader.step(settings, TransferMonitor.NONE);
     }
 
+    void runLeader(TransferMonitor monitor) throws IOException {
+        leader.step(world.settings, monitor);
+    }
+
     void runMember() throws IOException {
         member.step(world.settings, TransferMonitor.NONE);
         if (!isFenced && status().isOpen()) {
@@ -344,12 +350,24 @@ final class SimulatedCluster implements AutoCloseable {
         interruptions.put("clock", work);
     }
 
-    /// Applies a request for a base backup that the leader has not made.
-    void applyLateRequest() throws IOException {
+    /// Makes a request for a base backup, which reaches the log only when the result runs.
+    Work delayRequest() {
         var request =
                 new ArchiveStatus.Backup(
                         store.position().index(), SELF.id().toString(), true, "", 0);
-        state.update(term, status -> status.with(request));
+        var json = new Gson().toJson(status().with(request));
+        try (var view = store.openReadView()) {
+            var put =
+                    new Command.PutSetting(
+                            newId(),
+                            revision(),
+                            ArchiveFork.STATUS,
+                            json.getBytes(StandardCharsets.UTF_8),
+                            view.setting(ArchiveFork.STATUS));
+            return () -> {
+                var _ = write(put);
+            };
+        }
     }
 
     void runVerifier() throws IOException {
