@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.session.Session;
+import dev.mainstay.sql.session.client.Login;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.txn.store.TransactionStatus;
@@ -94,6 +95,22 @@ class OutcomesTest {
 
         assertThat(ask("commit")).startsWith("! 08007 ");
         assertThat(ask("select pg_xact_status('" + number + "')")).isEqualTo("committed");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"postgres", "shop"})
+    void theQueryInTheHintOfAnUnknownOutcome_findsTheCommit(String database) {
+        ask("create database shop");
+        try (var payer = server.sessions().open(new Login("postgres", true, database), client)) {
+            payer.query("create table paid (a int)");
+            payer.query("begin; set local ha.idempotency_key = 'k''s'; insert into paid select 1");
+            replica.loseNextAnswer();
+
+            var error = catchThrowableOfType(SqlException.class, () -> payer.query("commit"));
+            var query = "SELECT ha.outcome('k''s')";
+            assertThat(payer.fail(error).fields().hint()).isEqualTo(query + " tells.");
+            assertThat(client.ask(payer, query)).contains("committed");
+        }
     }
 
     @ParameterizedTest

@@ -4,6 +4,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.owner.Annulment;
 import dev.mainstay.sql.txn.owner.LockLoss;
+import dev.mainstay.sql.txn.owner.SessionLocks;
 import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.sql.txn.store.ReplicatedStore.CommitResult;
 import dev.mainstay.sql.txn.store.ReplicatedStore.Effects;
@@ -218,7 +219,8 @@ final class TransactionCommit {
                 ? error
                 : error.withHint(
                         "SELECT ha.outcome('%s') tells."
-                                .formatted(attempt.key().replace("'", "''")));
+                                .formatted(
+                                        SessionLocks.unscoped(attempt.key()).replace("'", "''")));
     }
 
     /// Keeps the locks until the commit is annulled or known to be applied, since it may still take

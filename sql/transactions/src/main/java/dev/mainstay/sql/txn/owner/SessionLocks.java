@@ -123,6 +123,12 @@ public final class SessionLocks {
         return database == DatabaseKeys.FIRST ? key : key + '\0' + database;
     }
 
+    /// Returns the key that the client has given for a result of [#scoped].
+    public static String unscoped(String key) {
+        int end = key.lastIndexOf('\0');
+        return end < 0 ? key : key.substring(0, end);
+    }
+
     public int processId() {
         return processId;
     }
