@@ -270,6 +270,11 @@ public final class ConditionMonitor implements MemberConditions, AutoCloseable {
     }
 
     @Override
+    public boolean isOwnNetworkSlow() {
+        return hasSlowNetwork(local.id);
+    }
+
+    @Override
     public boolean isSilent(MemberId member) {
         return measured.getServing() && !survey.reports().containsKey(member);
     }

@@ -66,6 +66,11 @@ public interface MemberConditions {
         return false;
     }
 
+    /// Returns [#hasSlowNetwork] of this node.
+    default boolean isOwnNetworkSlow() {
+        return false;
+    }
+
     /// Adds a check of this node, which runs every second and must not block. It returns warnings
     /// that `ha.health` shows on every member, each after this node's name.
     default void addCheck(Supplier<List<String>> warnings) {}

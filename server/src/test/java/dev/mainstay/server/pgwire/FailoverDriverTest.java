@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.client.jdbc.MainstayDriver;
 import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.support.Await;
 import dev.mainstay.support.FreePorts;
 import java.io.IOException;
@@ -31,7 +32,8 @@ import org.postgresql.PGConnection;
 /// The driver for `jdbc:mainstay:` URLs, when a connection is lost at a chosen moment.
 class FailoverDriverTest {
 
-    private final Sessions sessions = DevServer.sessions(500);
+    private final MemoryReplica replica = new MemoryReplica();
+    private final Sessions sessions = DevServer.sessions(replica, 500);
     private PgPort server;
     private CuttingProxy proxy;
     private Connection other;
@@ -479,6 +481,47 @@ class FailoverDriverTest {
             assertThat(commit.get()).isEmpty();
             assertThat(answer(other, "SELECT n FROM t")).isEqualTo("1");
         }
+    }
+
+    private void runWatchdogOnSlowFollower() {
+        replica.isSlowFollower = true;
+        for (int round = 0; round < 3; round++) {
+            sessions.runWatchdog();
+        }
+    }
+
+    /// Returns whether an update that waits for a row on a slow follower ends in another session.
+    private boolean movesWhileItWaits() throws Exception {
+        var before = answer(session, "SELECT pg_backend_pid()");
+        answer(other, "BEGIN; UPDATE t SET n = n");
+        var update =
+                start(() -> answer(session, "UPDATE t SET n = n + 1 RETURNING pg_backend_pid()"));
+        awaitLockWait();
+        runWatchdogOnSlowFollower();
+        answer(other, "COMMIT");
+        assertThat(update.get()).containsOnlyDigits();
+        return !update.get().equals(before);
+    }
+
+    @Test
+    void aWaitingSession_leavesASlowFollower_unlessItHasFoundNoBetterNode() throws Exception {
+        assertThat(movesWhileItWaits()).isTrue();
+        assertThat(movesWhileItWaits()).isFalse();
+
+        replica.isSlowFollower = false;
+        sessions.runWatchdog();
+        assertThat(movesWhileItWaits()).isTrue();
+        assertThat(answer(other, "SELECT n FROM t")).isEqualTo("3");
+    }
+
+    @Test
+    void aSession_staysOnASlowFollower_ifItDoesNotWaitOrCannotMove() throws Exception {
+        var before = answer(session, "SELECT pg_backend_pid()");
+        runWatchdogOnSlowFollower();
+        assertThat(answer(session, "SELECT pg_backend_pid()")).isEqualTo(before);
+
+        answer(session, "SELECT pg_advisory_lock(1)");
+        assertThat(movesWhileItWaits()).isFalse();
     }
 
     @Test

@@ -123,6 +123,11 @@ public final class GatewayStore implements ReplicatedStore {
     }
 
     @Override
+    public boolean isSlowFollower() {
+        return term() == 0 && (isImpaired() || gateway.conditions().isOwnNetworkSlow());
+    }
+
+    @Override
     public boolean holdsReadLease() {
         return gateway.holdsReadLease();
     }

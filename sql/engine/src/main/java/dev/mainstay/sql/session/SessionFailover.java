@@ -3,9 +3,12 @@ package dev.mainstay.sql.session;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.WaitEvent;
 import dev.mainstay.sql.service.SessionClock;
 import dev.mainstay.sql.txn.CommitReceipts;
 import dev.mainstay.sql.txn.Transaction;
+import java.util.EnumSet;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -34,16 +37,31 @@ public final class SessionFailover {
 
     private record Client(UUID id, Receipt receipt) {}
 
+    /// The waits that a follower's slow disk or network prolongs, beside those for locks.
+    private static final Set<WaitEvent> REPLICATION_WAITS =
+            EnumSet.of(
+                    WaitEvent.WAL_WRITE,
+                    WaitEvent.LEADER_SEARCH,
+                    WaitEvent.LEADER_REPLY,
+                    WaitEvent.READ_BARRIER,
+                    WaitEvent.LOG_APPLY);
+
     private final SessionContext context;
 
-    /// Volatile, like the next two fields: the watchdog uses them.
+    /// Volatile, like the next three fields: the watchdog uses them.
     private volatile @Nullable Client client;
 
     private volatile boolean isSentAway;
     volatile boolean isPinned;
 
-    /// Used by the watchdog only.
+    /// Whether the node has been a slow follower since the session began. The client may know no
+    /// better node then, and would only return.
+    private volatile boolean hasChosenSlowNode;
+
+    /// Used by the watchdog only, like the next field.
     private boolean wasLeaderless;
+
+    private boolean wasSlowFollower;
 
     private Mode mode = Mode.FIRST;
     private @Nullable String tag;
@@ -60,6 +78,7 @@ public final class SessionFailover {
     ///
     /// @param id a secret of the client
     public void enable(UUID id, Receipt receipt) {
+        hasChosenSlowNode = context.node.transactions().store().isSlowFollower();
         client = new Client(id, receipt);
         context.settings.setDefault("ha.route", "leader");
     }
@@ -162,7 +181,7 @@ public final class SessionFailover {
     }
 
     /// Returns whether the session should end: because its client has moved on and needs its locks,
-    /// or because it waits on a node that is cut off. Called by the watchdog.
+    /// or because it waits on a node that is cut off or slow. Called by the watchdog.
     boolean mustEnd() {
         var known = client;
         if (known == null) {
@@ -171,12 +190,26 @@ public final class SessionFailover {
         boolean isLeaderless = !context.node.transactions().store().hasLeader();
         boolean isWaiting = context.waitEvent != null || context.waitsFor() != null;
         boolean mayHoldLocks = isPinned || context.block.begun() != null;
-        if ((wasLeaderless && isLeaderless && isWaiting && !isPinned)
-                || (mayHoldLocks && receipts().isFenced(known.id))) {
+        boolean isHeldUp = checkSlowFollower() || (wasLeaderless && isLeaderless && isWaiting);
+        if ((isHeldUp && !isPinned) || (mayHoldLocks && receipts().isFenced(known.id))) {
             isSentAway = true;
         }
         wasLeaderless = isLeaderless;
         return isSentAway;
+    }
+
+    /// Returns whether the session waits on a follower that was also slow at the last check. Such a
+    /// node answers the client's probes, so the client would stay for as long as the fault lasts.
+    private boolean checkSlowFollower() {
+        boolean isSlow = context.node.transactions().store().isSlowFollower();
+        boolean hasLasted = wasSlowFollower && isSlow;
+        wasSlowFollower = isSlow;
+        if (!isSlow) {
+            hasChosenSlowNode = false;
+        }
+        return hasLasted
+                && !hasChosenSlowNode
+                && (REPLICATION_WAITS.contains(context.waitEvent) || context.waitsFor() != null);
     }
 
     private CommitReceipts receipts() {

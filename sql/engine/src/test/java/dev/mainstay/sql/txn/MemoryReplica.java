@@ -71,6 +71,9 @@ public final class MemoryReplica implements ReplicatedStore {
     /// What `ha.staleness()` shows. Written by tests.
     public volatile long stalenessMillis = 1;
 
+    /// Written by tests.
+    public volatile boolean isSlowFollower;
+
     private static final int FOLD_KEYS = 1_000;
 
     /// The test's thread writes it.
@@ -406,6 +409,11 @@ public final class MemoryReplica implements ReplicatedStore {
     public void allowProofs() {
         failsProofs = false;
         hasLeader = true;
+    }
+
+    @Override
+    public boolean isSlowFollower() {
+        return isSlowFollower;
     }
 
     @Override

@@ -48,6 +48,12 @@ public interface ReplicatedStore {
         return false;
     }
 
+    /// Returns whether this node follows, and [is impaired][#isImpaired] or has a slow network, so
+    /// that a client would wait less on the leader. This is only a hint.
+    default boolean isSlowFollower() {
+        return false;
+    }
+
     /// Returns whether a view of [Recency#LEASED] would cost no message now. This is only a hint.
     default boolean holdsReadLease() {
         return false;
