@@ -64,11 +64,11 @@ public final class IdleWarmup implements AutoCloseable {
     record Limits(
             int transactions, Duration delay, Duration pause, Duration burst, Duration total) {
 
-        /// The second compiler takes a method after 9,000 calls, and later while it is busy. The
+        /// The second compiler takes a method after 21,000 calls, and later while it is busy. The
         /// delay spares the processes that live only for a moment.
         static final Limits DEFAULT =
                 new Limits(
-                        16_000,
+                        28_000,
                         Duration.ofSeconds(5),
                         Duration.ofMillis(100),
                         Duration.ofMillis(200),
