@@ -102,6 +102,24 @@ class RunningLoadsTest {
     }
 
     @Test
+    void aLoadThatCommits_whileACollectionAsksAboutIt_doesNotFailTheCollection() {
+        var load = beginLoad(onFirst);
+
+        try (var collection = onFirst.beginInternal()) {
+            DeadRanges.abandon(
+                    collection.transaction(),
+                    _ -> {
+                        onFirst.commit(load);
+                        return true;
+                    });
+            collection.commit();
+        }
+
+        while (onFirst.deleteGarbage()) {}
+        assertThat(first.record(FIRST_ROW)).isNotNull();
+    }
+
+    @Test
     void aDeposedLeader_takesNoLoadForEnded() {
         Await.until("the grace period is over", onFirst.locks()::awaitServing);
         long term = first.term();

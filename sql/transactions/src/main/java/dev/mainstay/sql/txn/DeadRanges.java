@@ -95,11 +95,13 @@ public final class DeadRanges {
             while (notes.next()) {
                 int length = notes.value().length - notes.valueOffset();
                 var value = ByteBuffer.wrap(notes.value(), notes.valueOffset(), length);
-                if (isOver.test(value.getLong())) {
+                // A load that has committed since the snapshot is over too. Its marker is gone, and
+                // would fail the whole collection with a conflict.
+                if (isOver.test(value.getLong()) && transaction.getNewest(notes.key()) != null) {
                     var to = new byte[value.remaining()];
                     value.get(to);
-                    // The transaction may have committed since the marker was read. This must
-                    // precede the delete, since own writes are not added to the read set.
+                    // A commit with an unknown outcome may still arrive. This must precede the
+                    // delete, since own writes are not added to the read set.
                     transaction.readSet().expectPresent(notes.key());
                     transaction.delete(notes.key());
                     transaction.put(key(DEAD, from(notes.key())), to);
