@@ -18,6 +18,7 @@ import dev.mainstay.consensus.ReadIndex;
 import dev.mainstay.consensus.ReadIndexRounds;
 import dev.mainstay.consensus.ReplicatedLog;
 import dev.mainstay.consensus.Role;
+import dev.mainstay.consensus.ThreadPriority;
 import dev.mainstay.server.gateway.CascadingReplicas;
 import dev.mainstay.server.group.Epochs;
 import dev.mainstay.server.group.SettingCache;
@@ -107,7 +108,14 @@ public final class PulledLog implements ReplicatedLog {
     public void start() {
         onProgress();
         var watch = new UpstreamWatch(parts, puller);
-        repeat("pull", 0, puller::run);
+        repeat(
+                "pull",
+                0,
+                () -> {
+                    // This thread applies the entries, like the apply thread of a Raft member.
+                    ThreadPriority.tryRaise();
+                    puller.run();
+                });
         repeat("pull-upkeep", UPKEEP_MILLIS, replayer::runUpkeep);
         repeat("archive-watch", ARCHIVE_MILLIS, archive::check);
         repeat(
