@@ -15,6 +15,7 @@ import dev.mainstay.server.archive.folder.TimelineTree;
 import dev.mainstay.server.archive.recovery.ArchiveVerification;
 import dev.mainstay.server.archive.recovery.RecoveryProgress;
 import dev.mainstay.server.archive.store.ArchiveFiles;
+import dev.mainstay.server.archive.store.FaultyS3Server;
 import dev.mainstay.server.archive.store.TransferMonitor;
 import dev.mainstay.server.backup.BackupFile;
 import dev.mainstay.server.config.ArchiveAccess;
@@ -74,7 +75,10 @@ class SecondSiteTest implements RecoveryProgress {
     }
 
     private List<InProcessNode> primary(int count) throws Exception {
-        var nodes = configure("a", count);
+        return primary(configure("a", count));
+    }
+
+    private List<InProcessNode> primary(List<InProcessNode> nodes) throws Exception {
         for (var node : nodes) {
             new Bootstrap(node.id(), 1, nodes.stream().map(InProcessNode::member).toList())
                     .write(node.config().directory());
@@ -409,6 +413,36 @@ class SecondSiteTest implements RecoveryProgress {
         start(a.get(2));
         awaitRole(a, "standby");
         a.get(2).awaitSql(VALUES, "1,2,3");
+    }
+
+    @Test
+    void aStandby_callsTheArchive_beforeAPromotionNeedsIt() throws Exception {
+        var bucket = folder.resolve("bucket");
+        try (var ofPrimary = new FaultyS3Server(bucket, 1);
+                var ofStandby = new FaultyS3Server(bucket, 1)) {
+            var a = primary(List.of(configure("a0", ofPrimary))).getFirst();
+            a.sql("ALTER SYSTEM SET ha.archive = '" + FaultyS3Server.URL + "'");
+            ofStandby.setFaultRate(1);
+
+            var b = standby(a, List.of(configure("b0", ofStandby))).getFirst();
+
+            Await.until("the standby calls the archive", () -> ofStandby.faults() > 0);
+            insert(a, "2");
+            b.awaitSql(VALUES, "1,2");
+            stop(b);
+            stop(a);
+        }
+    }
+
+    private InProcessNode configure(String name, FaultyS3Server s3) throws Exception {
+        Files.writeString(
+                folder.resolve("credentials"),
+                "[default]\naws_access_key_id = id\naws_secret_access_key = secret\n");
+        return InProcessNode.configure(
+                folder,
+                name,
+                "archive.s3.endpoint = \"%s\"".formatted(s3.endpoint()),
+                "archive.s3.credentials_file = credentials");
     }
 
     /// Makes a primary archive, and returns the archive's URL.

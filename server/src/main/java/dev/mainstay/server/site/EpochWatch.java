@@ -52,7 +52,13 @@ public final class EpochWatch {
 
     /// Makes this node refuse writes if it finds a successor. [SiteWatch] then stores the fence.
     public void check() {
-        check(ClaimCall.TIMEOUT);
+        if (node.pulled == null) {
+            check(ClaimCall.TIMEOUT);
+        } else if (call == null && node.gateway.isStandbyCluster()) {
+            // The first use of S3 in a process takes seconds. A promotion would spend them on its
+            // claim, and each node again before it opens its ports, while no site takes writes.
+            call = node.callClaims(EpochClaims::successor);
+        }
     }
 
     private void check(Duration timeout) {
