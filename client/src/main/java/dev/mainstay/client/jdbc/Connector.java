@@ -51,6 +51,7 @@ final class Connector {
                     if (!isOfOneNode(e)) {
                         throw e;
                     }
+                    Recovery.LOG.fine(() -> address + " is passed over: " + e.getMessage());
                     timeouts += share.hasPassed() ? 1 : 0;
                     failure = e;
                 }

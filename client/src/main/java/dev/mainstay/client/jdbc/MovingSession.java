@@ -312,6 +312,7 @@ final class MovingSession {
         var from = lost == null ? "a node" : lost.address;
         drop();
         if (lost != null && loss != Loss.GIVEN_UP) {
+            Recovery.LOG.fine(() -> "a session on " + from + " is lost");
             connector.members.failed(from);
         }
         if (lost != null && loss != Loss.UNTOUCHED && isExchanging && settle(lost, deadline)) {
