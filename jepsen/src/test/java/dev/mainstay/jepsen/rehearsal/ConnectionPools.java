@@ -76,12 +76,8 @@ final class ConnectionPools implements AutoCloseable {
 
     private HikariConfig pgjdbc(String name, int zone, String parameters) {
         var timeouts = "&connectTimeout=2&sslResponseTimeout=2000&socketTimeout=10";
-        var config =
-                config(
-                        name,
-                        "postgresql",
-                        zone,
-                        "&targetServerType=primary" + timeouts + parameters);
+        var hosts = "&targetServerType=primary&hostRecheckSeconds=2";
+        var config = config(name, "postgresql", zone, hosts + timeouts + parameters);
         config.setValidationTimeout(1000);
         // Connections that have moved to another zone return to their own.
         config.setMaxLifetime(180_000);
