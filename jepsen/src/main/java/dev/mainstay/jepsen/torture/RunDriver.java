@@ -121,7 +121,7 @@ final class RunDriver {
                 var clients = Clients.connect(endpoints(), task.timing().call())) {
             var recorder = Recorder.forgetful(writer.andThen(tally));
             var site = clients.site(recorder, task, arena);
-            try (var _ = new DriverLog(folder, recorder);
+            try (var _ = new DriverLog(folder, () -> recorder.nanos() / 1e9);
                     var looking =
                             new NodeMonitor(
                                     arena, recorder, tally, folder.resolve(RunFiles.SIGHTINGS))) {

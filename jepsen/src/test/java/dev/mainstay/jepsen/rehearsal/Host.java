@@ -117,7 +117,10 @@ final class Host {
     void start(String... options) throws IOException {
         // The node stays in this session. Linux gives each session an equal share of busy
         // processors, so the leader would get no more than a standby that only compiles.
-        var line = new ArrayList<>(line("server"));
+        // The suite's threads go first: they stand for the network and the application's hosts,
+        // which would not queue for a node's processors.
+        var line = new ArrayList<>(List.of("nice", "-n", "5"));
+        line.addAll(line("server"));
         line.addAll(List.of(options));
         var builder = new ProcessBuilder(line).redirectErrorStream(true);
         builder.environment().putAll(environment());

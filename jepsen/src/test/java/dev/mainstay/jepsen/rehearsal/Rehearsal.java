@@ -1,6 +1,7 @@
 package dev.mainstay.jepsen.rehearsal;
 
 import dev.mainstay.jepsen.rehearsal.Timeline.Action;
+import dev.mainstay.jepsen.torture.DriverLog;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,7 +64,8 @@ final class Rehearsal {
 
     private void run() throws Exception {
         var checks = new FinalChecks(sites, subscriber, timeline);
-        try (var pools = new ConnectionPools(sites)) {
+        try (var _ = new DriverLog(plan.folder(), timeline::now);
+                var pools = new ConnectionPools(sites)) {
             var traffic = new Traffic(sites, pools, timeline);
             try (var threads = Executors.newThreadPerTaskExecutor(Thread.ofPlatform().factory())) {
                 threads.execute(() ->
