@@ -113,6 +113,7 @@ final class Timeline {
     private final List<LongWait> longWaits = new ArrayList<>();
     private final List<Failure> failures = new ArrayList<>();
     private final List<Verdict> verdicts = new ArrayList<>();
+    private double nextWaitLine;
 
     double now() {
         return (System.nanoTime() - origin) / 1e9;
@@ -172,6 +173,13 @@ final class Timeline {
     synchronized void waited(LongWait wait) {
         if (wait.seconds() >= LONG_WAIT) {
             longWaits.add(wait);
+        }
+        // A line per second lets a reader stop a long run that cannot pass any more.
+        if (wait.seconds() > WAIT_MAX && wait.ended() >= nextWaitLine) {
+            nextWaitLine = wait.ended() + 1;
+            say(
+                    "a request in the pool %s has waited %.1f s"
+                            .formatted(wait.pool(), wait.seconds()));
         }
     }
 
