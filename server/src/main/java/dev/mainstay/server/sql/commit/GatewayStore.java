@@ -142,6 +142,11 @@ public final class GatewayStore implements ReplicatedStore {
         return gateway.store().position().lsn();
     }
 
+    @Override
+    public long appliedTerm() {
+        return gateway.store().position().term();
+    }
+
     public CommitTimes times() {
         return commits.times;
     }

@@ -147,6 +147,28 @@ class LinkFaultsTest {
     }
 
     @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "select v from t",
+                "update t set v = 7 where v = 0",
+                "do $$ begin assert (select v from t) = 0; end $$"
+            })
+    void aStatement_failsInsteadOfSeeingAChangeOfItsLockedRow(String sql) {
+        // The statement under test then needs no further lock.
+        there.ask("begin; table t; update t set v = v where false; select from t for update");
+        nodes.network.losesRequests = true;
+        nodes.isFollowerRefusing = true;
+        nodes.resetConnection();
+        assertThat(here.ask(BUMP)).startsWith("UPDATE 1");
+        var statement = start(there, sql);
+        heal();
+
+        assertThat(statement.join()).startsWith("! 40001");
+        assertThat(there.ask("rollback")).startsWith("ROLLBACK");
+        assertThat(there.ask(BUMP)).startsWith("UPDATE 1");
+    }
+
+    @ParameterizedTest
     @CsvSource({"statement_timeout, 57014", "lock_timeout, 55P03"})
     void aWaitForASilentLeader_timesOut_andLeavesNoLock(String setting, String state) {
         nodes.network.losesRequests = true;

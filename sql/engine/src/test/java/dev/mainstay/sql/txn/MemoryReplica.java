@@ -453,6 +453,11 @@ public final class MemoryReplica implements ReplicatedStore {
     }
 
     @Override
+    public long appliedTerm() {
+        return store.position().term();
+    }
+
+    @Override
     public ReadView open() {
         var old = lagging;
         return old == null ? store.openReadView() : Objects.requireNonNull(old.join());

@@ -74,7 +74,7 @@ public final class LockPrefetch {
         }
         transaction.nextCommand();
         if (isSnapshotNew) {
-            transaction.snapshots().begin(store.open(), transaction.currentCommand());
+            transaction.renewSnapshot();
             transaction.tables().noteSnapshot();
         }
         if (!reply.drawn().isEmpty() && !wasLeaderDeposed()) {

@@ -268,7 +268,7 @@ public final class TablesInUse {
     public boolean replaceView() {
         boolean isReplaced = transaction.isolation() == Isolation.READ_COMMITTED;
         if (isReplaced) {
-            transaction.snapshots().begin(store.open(), transaction.currentCommand());
+            transaction.renewSnapshot();
         }
         return isReplaced;
     }

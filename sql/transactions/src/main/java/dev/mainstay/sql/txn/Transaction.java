@@ -182,9 +182,25 @@ public final class Transaction {
         if (snapshots.hasBegun() && isolation != Isolation.READ_COMMITTED) {
             snapshots.setCommand(command);
         } else {
-            snapshots.begin(
-                    isProven || recency.isLocal() ? store.open(recency) : store.open(), command);
+            var view = isProven || recency.isLocal() ? store.open(recency) : store.open();
+            snapshots.begin(checked(view), command);
             tables.noteSnapshot();
+        }
+    }
+
+    /// Gives the current statement the newest state of this node as its snapshot.
+    void renewSnapshot() {
+        snapshots.begin(checked(store.open()), currentCommand());
+    }
+
+    /// Returns a view that has just been opened, or closes it; see [OwnedLocks#checkAfterRead].
+    private ReadView checked(ReadView view) {
+        try {
+            locks.checkAfterRead();
+            return view;
+        } catch (RuntimeException e) {
+            view.close();
+            throw e;
         }
     }
 
@@ -262,6 +278,7 @@ public final class Transaction {
             return own.value() == null ? null : new StoredValue(own.value(), 0, 0);
         }
         var record = rows == null ? store.record(key) : rows.record(key);
+        locks.checkAfterRead();
         return privateRanges.contains(key) ? StoredValue.own(record) : StoredValue.of(record);
     }
 
@@ -294,7 +311,7 @@ public final class Transaction {
     /// Like [#scan], but over the newest committed state and all own writes.
     public KeyCursor scanNewest(byte[] from, byte @Nullable [] to) {
         privateRanges.settle(from);
-        try (var view = store.open()) {
+        try (var view = checked(store.open())) {
             return scanNewest(view, from, to);
         }
     }
@@ -302,7 +319,7 @@ public final class Transaction {
     /// Opens the newest state for several scans, between which the transaction must not write.
     public ReadView openNewest() {
         privateRanges.settle();
-        return store.open();
+        return checked(store.open());
     }
 
     /// @param view from [#openNewest]

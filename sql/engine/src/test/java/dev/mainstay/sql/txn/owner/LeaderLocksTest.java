@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -183,6 +184,45 @@ class LeaderLocksTest {
         assertThat(isFree(follower, ROW)).isTrue();
         assertFails(leader, locker);
         assertFails(leader, idle);
+    }
+
+    @Test
+    void aReadFails_onceItCouldSeeACommitUnderALostLock() {
+        List<Consumer<Transaction>> reads =
+                List.of(
+                        locker -> locker.beginStatement(true),
+                        locker -> locker.getNewest(ROW),
+                        locker -> locker.scanNewest(ROW, OTHER_ROW).close());
+        var lockers = reads.stream().map(_ -> begin(leader)).toList();
+        lockers.forEach(locker -> locker.keyLocks().lock(ROW, RowLockMode.SHARE, LockWait.BLOCK));
+        failOver();
+        assertThat(isFree(follower, ROW)).isTrue();
+        follower.commit(writer(follower));
+
+        for (int i = 0; i < reads.size(); i++) {
+            var read = reads.get(i);
+            var locker = lockers.get(i);
+            assertThatThrownBy(() -> read.accept(locker))
+                    .hasMessageContaining("has lost its locks");
+        }
+    }
+
+    @Test
+    void aReadAfterAFailover_goesOn_ifItsLocksWereKept_orAreOnlyReadLocks() {
+        var locker = begin(leader);
+        locker.keyLocks().lock(OTHER_ROW, RowLockMode.UPDATE, LockWait.BLOCK);
+        var reader = begin(leader);
+        reader.tables().lock(7, TableLockMode.ACCESS_SHARE, LockWait.BLOCK);
+        failOver();
+        var writer = writer(follower);
+        writer.tables().lock(7, TableLockMode.ACCESS_EXCLUSIVE, LockWait.BLOCK);
+        follower.commit(writer);
+
+        for (var transaction : List.of(locker, reader)) {
+            transaction.beginStatement(true);
+            assertThat(transaction.get(ROW)).isNotNull();
+            leader.commit(transaction);
+        }
     }
 
     @Test

@@ -32,7 +32,7 @@ public final class LocalLockOwners {
 
     public final LoadedKeys loadedKeys = new LoadedKeys();
 
-    private final ReplicatedStore store;
+    final ReplicatedStore store;
     private final LeaderLocks locks;
     private final Set<LockKeeper> all = ConcurrentHashMap.newKeySet();
 

@@ -45,6 +45,9 @@ final class LockKeeper {
     /// The [#firstAsked] of the transaction that this one probably retries, or null.
     @Nullable Long retriedSince;
 
+    /// The LSN at the last call of [#isBehindLog]. The session's thread only.
+    private long checkedLsn = -1;
+
     /// Volatile, like the next two: written under `mutex` or by a canceller, read by any thread.
     private volatile @Nullable LockOwner owner;
 
@@ -170,6 +173,31 @@ final class LockKeeper {
     /// @param isWriting if false, the loss of read locks is ignored
     void checkKept(boolean isWriting) {
         (hasExpired() ? LockLoss.OTHERS : loss).check(isWriting);
+    }
+
+    /// Returns whether this node has applied entries of a leader that may not know of the locks.
+    /// Throws 40001 if the applied log shows that they were revoked. Read locks do not count.
+    boolean isBehindLog() {
+        var present = owner;
+        if (present == null) {
+            return false;
+        }
+        var store = owners.store;
+        long lsn = store.lsn();
+        if (lsn == checkedLsn) {
+            return false;
+        }
+        var tenure = present.tenure();
+        var lease = tenure.lease();
+        boolean isRevoked = lease != null && store.status(lease) != null;
+        if ((!isRevoked && store.appliedTerm() <= tenure.term()) || held.hasOnlyReadLocks()) {
+            checkedLsn = lsn;
+            return false;
+        }
+        if (isRevoked) {
+            throw LockLoss.error();
+        }
+        return true;
     }
 
     LockOwner currentOwner() {

@@ -339,13 +339,29 @@ public final class OwnedLocks {
                 && (present.isLost()
                         ? !held.hasOnlyReadLocks()
                         : !keeper.hasAdvisory && held.hasRowOrDdlLocks())) {
-            var _ =
-                    atLeader(current -> {
-                        current.confirm();
-                        return true;
-                    });
+            confirm();
             keeper.checkKept(false);
         }
+    }
+
+    /// Throws 40001 if what this node has applied may hold another transaction's commit under one
+    /// of the locks. Must follow each read that is newer than the locks. It asks the leader only
+    /// after a change of leader, and only if the locks have not been reclaimed yet.
+    public void checkAfterRead() {
+        if (assumed == null) {
+            if (keeper.isBehindLog()) {
+                confirm();
+            }
+            keeper.checkKept(false);
+        }
+    }
+
+    private void confirm() {
+        var _ =
+                atLeader(current -> {
+                    current.confirm();
+                    return true;
+                });
     }
 
     /// Tells the leader, and every later leader, that a transaction stores rows ahead of its

@@ -107,6 +107,9 @@ public interface ReplicatedStore {
     /// LSN on every node.
     long lsn();
 
+    /// Returns the term of the last entry that this node has applied.
+    long appliedTerm();
+
     /// Returns a key's newest record on this node, or null: an 8-byte revision followed by the
     /// value.
     byte @Nullable [] record(byte[] key);
