@@ -1,5 +1,6 @@
 package dev.mainstay.server.archive.folder;
 
+import dev.mainstay.consensus.ThreadPriority;
 import dev.mainstay.server.archive.store.ArchiveFiles;
 import dev.mainstay.server.config.ArchiveAccess;
 import dev.mainstay.server.group.Epochs;
@@ -30,6 +31,9 @@ public final class ClaimCall<T> {
         this.url = url;
         result =
                 new FutureTask<>(() -> {
+                    // A promotion and a node's start wait for this while clients retry their
+                    // logins.
+                    ThreadPriority.tryRaise();
                     try (var files = ArchiveFiles.open(url, access)) {
                         return work.run(new EpochClaims(files, cluster, own));
                     }
