@@ -169,6 +169,33 @@ class LinkFaultsTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"others", "serialization_failure"})
+    void noExceptionHandler_catchesTheLossOfLocks(String condition) {
+        there.ask("begin; table t; select from t for update");
+        var block =
+                start(
+                        there,
+                        """
+                        do $$ begin
+                          while (select v from t) = 0 loop perform pg_sleep(0.05); end loop;
+                        exception when %s then null;
+                        end $$\
+                        """
+                                .formatted(condition));
+        var sleepers = "select count(*) from pg_stat_activity where wait_event = 'PgSleep'";
+        try (var observer = follower.connect()) {
+            Await.until("the block runs", () -> observer.ask(sleepers).startsWith("1"));
+        }
+        nodes.network.losesRequests = true;
+        nodes.isFollowerRefusing = true;
+        nodes.resetConnection();
+        assertThat(here.ask(BUMP)).startsWith("UPDATE 1");
+        heal();
+
+        assertThat(block.join()).startsWith("! 40001");
+    }
+
+    @ParameterizedTest
     @CsvSource({"statement_timeout, 57014", "lock_timeout, 55P03"})
     void aWaitForASilentLeader_timesOut_andLeavesNoLock(String setting, String state) {
         nodes.network.losesRequests = true;

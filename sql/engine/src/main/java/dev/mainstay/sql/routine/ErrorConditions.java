@@ -3,6 +3,7 @@ package dev.mainstay.sql.routine;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.txn.owner.LockLoss;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -87,8 +88,12 @@ final class ErrorConditions {
     }
 
     /// Returns true if one of the conditions catches the error. OTHERS catches neither a cancel nor
-    /// a failed ASSERT.
+    /// a failed ASSERT. Nothing catches a loss of locks: the transaction cannot go on, and its
+    /// client must learn to retry it.
     static boolean match(List<String> conditions, SqlException error) {
+        if (LockLoss.isError(error)) {
+            return false;
+        }
         var code = error.code();
         for (var condition : conditions) {
             boolean isCaught;
