@@ -5,12 +5,13 @@ import dev.mainstay.jepsen.history.Op;
 import dev.mainstay.jepsen.history.RunHistory;
 import java.util.HashMap;
 
-/// Checks that a committed transaction has held its locks throughout.
+/// Checks that a transaction has held its locks for as long as it got answers.
 ///
 /// - `increment` locks one row, and adds one to another. Its value is `[new number]`. If two such
 ///   calls have the same, that is a `lost-update`.
 /// - `count` locks a table, and counts its rows twice, beside calls of `insert`. If its two numbers
-///   differ, that is a `write-under-lock`.
+///   differ, that is a `write-under-lock`. So it is for `reread`, which takes the lock of
+///   `increment`, and reads its number twice.
 /// - `mark` writes its `[number]` into a row. `peek` overwrites that row, and rolls back. If its
 ///   value is the number of a `mark` that has failed, that is a `dirty-read`.
 public final class GuardChecker implements Checker {
@@ -48,10 +49,9 @@ public final class GuardChecker implements Checker {
                             writer,
                             op);
                 }
-            } else if (op.function().equals("count")
+            } else if ((op.function().equals("count") || op.function().equals("reread"))
                     && EventValues.number(op.value(), 0) != EventValues.number(op.value(), 1)) {
-                findings.add(
-                        "write-under-lock", "the holder of a table lock counted " + op.value(), op);
+                findings.add("write-under-lock", "the holder of a lock read " + op.value(), op);
             }
         }
         return findings.verdict();

@@ -140,10 +140,11 @@ final class SqlLocksWorkload implements Workload {
         var locked = SqlText.name(site, "locked");
         SteppingWorker.Step step =
                 () -> {
+                    boolean isReader = random.nextInt(who % 2 == 0 ? 2 : 4) == 0;
                     var function =
                             who % 2 == 0
-                                    ? "increment"
-                                    : random.nextInt(4) == 0 ? "count" : "insert";
+                                    ? (isReader ? "reread" : "increment")
+                                    : (isReader ? "count" : "insert");
                     SqlLink.Work<Object> work =
                             switch (function) {
                                 case "increment" ->
@@ -153,6 +154,8 @@ final class SqlLocksWorkload implements Workload {
                                                                 c,
                                                                 SqlText.name(site, "guarded"),
                                                                 random));
+                                case "reread" ->
+                                        c -> reread(c, SqlText.name(site, "guarded"), random);
                                 case "count" -> c -> countTwice(c, locked, random);
                                 default -> c -> insert(c, locked, random);
                             };
@@ -174,6 +177,12 @@ final class SqlLocksWorkload implements Workload {
         return next;
     }
 
+    private static List<Long> reread(Connection c, String table, RandomGenerator random)
+            throws SQLException {
+        SqlText.execute(c, "select from %s where id = 0 for update".formatted(table));
+        return readTwice(c, "select n from %s where id = 1".formatted(table), random);
+    }
+
     private static List<Long> countTwice(Connection c, String table, RandomGenerator random)
             throws SQLException {
         SqlText.execute(
@@ -182,9 +191,19 @@ final class SqlLocksWorkload implements Workload {
                         ? "alter table %s alter n set default %d"
                                 .formatted(table, random.nextInt(100))
                         : "lock %s in share mode".formatted(table));
-        long first = number(c, "select count(*) from " + table);
+        return readTwice(c, "select count(*) from " + table, random);
+    }
+
+    private static List<Long> readTwice(Connection c, String query, RandomGenerator random)
+            throws SQLException {
+        long first = number(c, query);
         pause(random);
-        return List.of(first, number(c, "select count(*) from " + table));
+        long second = number(c, query);
+        if (first != second) {
+            // The client has seen a wrong answer, which a failed commit must not hide.
+            c.rollback();
+        }
+        return List.of(first, second);
     }
 
     private static long insert(Connection c, String table, RandomGenerator random)

@@ -36,4 +36,13 @@ class GuardCheckerTest {
                 .extracting(Anomaly::name)
                 .containsExactly("lost-update", "write-under-lock");
     }
+
+    @Test
+    void aChangedNumberUnderARowLock_isFound() {
+        var history = new TimedHistory().ok(0, "reread", 1, 2, 7, 7).ok(0, "reread", 3, 4, 7, 8);
+
+        assertThat(history.anomalies(new GuardChecker()))
+                .extracting(Anomaly::name)
+                .containsExactly("write-under-lock");
+    }
 }
