@@ -315,6 +315,8 @@ final class Appender extends LogAppenderBase {
         if (!pipeline.closeIfIdle()) {
             return;
         }
+        // Connect first, so that no entries are read for a follower that is down.
+        channel.connect();
         var request =
                 withEntries
                         ? nextEntries()

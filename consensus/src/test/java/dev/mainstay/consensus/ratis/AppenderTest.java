@@ -80,6 +80,33 @@ class AppenderTest {
         }
     }
 
+    /// Each attempt would read megabytes in vain, and could deliver entries that were purged before
+    /// the follower started.
+    @Test
+    void noEntriesAreRead_forAFollowerThatIsDown(@TempDir Path root) throws Exception {
+        try (var group = LocalGroup.started(root, 3)) {
+            var leader = group.awaitLeader();
+            var away = group.followersOf(leader).getFirst();
+            var other = group.followersOf(leader).getLast();
+            away.stop();
+            LogFixtures.commitKilobytes(leader, 100);
+            Await.until("applied", () -> other.machine().count() == 100);
+
+            Await.until(
+                    "the leader reads nothing for the time of ten attempts",
+                    () -> {
+                        double before = readsFromMemory(leader);
+                        Thread.sleep(500);
+                        return readsFromMemory(leader) == before;
+                    });
+
+            double idle = readsFromMemory(leader);
+            away.start();
+            Await.until("it catches up", () -> away.machine().count() == 100);
+            assertThat(readsFromMemory(leader)).isGreaterThan(idle);
+        }
+    }
+
     private static void restartWithOldEntriesOnDiskOnly(LocalGroup group) throws Exception {
         var running = group.nodes().stream().filter(LocalGroup.Node::isUp).toList();
         for (var node : running) {
@@ -92,6 +119,10 @@ class AppenderTest {
         for (var node : running) {
             node.start();
         }
+    }
+
+    private static double readsFromMemory(LocalGroup.Node node) {
+        return node.log().gauges().getOrDefault("ratis.log_worker.cacheHitCount", 0.0);
     }
 
     private static double readsFromDisk(LocalGroup.Node node) {
