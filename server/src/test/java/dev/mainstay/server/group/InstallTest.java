@@ -30,7 +30,7 @@ class InstallTest {
                 root, LiveMember.Fittings.USUAL, LocalGroup.Options::smallSegments);
     }
 
-    /// Commits without `away`, until the group has purged the entries that `away` needs.
+    /// Commits until the leader has purged the entries that an absent member needs.
     private static void leaveBehind(ThreeMembers members, LiveMember leader) throws Exception {
         var client = clientOf(leader);
         for (int i = 0; i < 200; i += AT_ONCE) {
@@ -47,6 +47,13 @@ class InstallTest {
         Await.until("purged", () -> members.node(leader).firstIndex() > 3);
     }
 
+    /// Heals the network once the leader asks `away` to install a checkpoint. Until then a request
+    /// with purged entries may still be on its way, and would make the checkpoint unnecessary.
+    private static void healForInstall(ThreeMembers members, LiveMember away) {
+        Await.until("it is asked to install", () -> members.node(away).installRequests() > 0);
+        members.firewall().heal();
+    }
+
     @Test
     void openViewsKeepTheOldState_andItsFiles_untilTheLastIsClosed() throws Exception {
         try (var members = start()) {
@@ -59,7 +66,7 @@ class InstallTest {
             var directory = members.node(away).directory();
             var view = away.store().openReadView();
 
-            members.firewall().heal();
+            healForInstall(members, away);
             Await.until("installed", () -> "new".equals(clientOf(away).getLocal("key")));
             Await.until("the old store is closed", () -> away.faults().closedStores() == 1);
 
@@ -86,7 +93,7 @@ class InstallTest {
             clientOf(leader).put("key", "new");
             leaveBehind(members, leader);
 
-            members.firewall().heal();
+            healForInstall(members, away);
             Await.until("it has arrived", () -> away.faults().arrivedCheckpoints() > 0);
             var strict = clientOf(away).sendStrict(Client.PATIENCE);
             assertThat(clientOf(away).getLocal("key")).isEqualTo("old");
@@ -111,7 +118,7 @@ class InstallTest {
             long revision = Client.revision(clientOf(leader).apply(command));
             leaveBehind(members, leader);
 
-            members.firewall().heal();
+            healForInstall(members, away);
 
             var result = Client.applied(await(waiting));
             assertThat(result.isRepeated()).isTrue();
