@@ -63,6 +63,9 @@ public final class NodeThreads {
                         named("storage"));
         timer = new ScheduledThreadPoolExecutor(1, named("timer"));
         timer.setRemoveOnCancelPolicy(true);
+        // A stopped timer drops new tasks as it drops queued ones. A caller cannot avoid that case,
+        // because the node may stop right after the caller has checked that it runs.
+        timer.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
         timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         timer.setContinueExistingPeriodicTasksAfterShutdownPolicy(false);
     }
