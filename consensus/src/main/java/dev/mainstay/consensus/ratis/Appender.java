@@ -423,7 +423,12 @@ final class Appender extends LogAppenderBase {
         getLeaderState().onAppendEntriesReply(this, exchange.reply());
         if (getServer().getRaftConf().getPeer(getFollowerId()) != null) {
             var flow = ApplyBridge.of(getServer()).flowControl();
-            flow.record(member, ApplyReport.of(exchange.reply()), getFollower()::getMatchIndex);
+            var reply = exchange.reply();
+            flow.record(
+                    member,
+                    ApplyReport.of(reply),
+                    reply.getFollowerCommit(),
+                    getFollower()::getMatchIndex);
         }
         return exchange;
     }

@@ -14,8 +14,11 @@ record ApplyReport(long backlogMillis, long entryNanos) {
 
     private static final int NUMBER = 2_010;
 
-    /// A shorter backlog slows nobody, and is not sent.
-    private static final long BACKLOG_MILLIS_MIN = 100;
+    /// A shorter backlog slows nobody.
+    static final long BACKLOG_MILLIS_MIN = 100;
+
+    /// A follower that applies faster keeps up with a leader, and reports only a backlog.
+    private static final long ENTRY_NANOS_MIN = 1_000_000;
 
     static ApplyReport of(AppendEntriesReplyProto reply) {
         var values = reply.getUnknownFields().getField(NUMBER).getVarintList();
@@ -23,7 +26,7 @@ record ApplyReport(long backlogMillis, long entryNanos) {
     }
 
     AppendEntriesReplyProto addTo(AppendEntriesReplyProto reply) {
-        if (backlogMillis < BACKLOG_MILLIS_MIN) {
+        if (backlogMillis < BACKLOG_MILLIS_MIN && entryNanos < ENTRY_NANOS_MIN) {
             return reply;
         }
         var field =

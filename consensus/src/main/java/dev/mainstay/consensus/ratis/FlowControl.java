@@ -24,7 +24,16 @@ final class FlowControl {
     /// A follower that lacks an entry so long after its commit cannot take over.
     private static final long STALE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    private record Voter(ApplyReport report, LongSupplier matchIndex) {}
+    private record Voter(ApplyReport report, long commitIndex, LongSupplier matchIndex) {
+
+        /// Adds the entries that were committed after the report. Otherwise a late response would
+        /// let the leader append without limit. As in [ApplyTimer#millisFor], one entry is free.
+        ApplyReport estimate(long committed) {
+            long unreported = Math.max(0, committed - commitIndex - 1);
+            long millis = TimeUnit.NANOSECONDS.toMillis(unreported * report.entryNanos());
+            return new ApplyReport(report.backlogMillis() + millis, report.entryNanos());
+        }
+    }
 
     private final Map<MemberId, Voter> voters = new ConcurrentHashMap<>();
     private final LongSupplier nanoTime;
@@ -40,8 +49,9 @@ final class FlowControl {
         sampledAt = nanoTime.getAsLong();
     }
 
-    void record(MemberId voter, ApplyReport report, LongSupplier matchIndex) {
-        voters.put(voter, new Voter(report, matchIndex));
+    /// @param commitIndex the voter's commit index when it made the report
+    void record(MemberId voter, ApplyReport report, long commitIndex, LongSupplier matchIndex) {
+        voters.put(voter, new Voter(report, commitIndex, matchIndex));
     }
 
     /// Returns the backlog that a voter has last reported. Any thread.
@@ -58,18 +68,22 @@ final class FlowControl {
             newerCommit = committed;
             sampledAt = now;
         }
-        var best = bestReport();
+        var best = bestEstimate(committed);
+        if (best.backlogMillis() < ApplyReport.BACKLOG_MILLIS_MIN) {
+            return 0;
+        }
         double ratio = best.backlogMillis() / TARGET_MILLIS;
         double slowdown = Math.min(ratio * ratio, SLOWDOWN_MAX);
         return Math.min((long) (slowdown * best.entryNanos()), INTERVAL_NANOS_MAX);
     }
 
-    private ApplyReport bestReport() {
+    private ApplyReport bestEstimate(long committed) {
         ApplyReport best = null;
         for (var voter : voters.values()) {
+            var estimate = voter.estimate(committed);
             if (voter.matchIndex.getAsLong() >= olderCommit
-                    && (best == null || voter.report.backlogMillis() < best.backlogMillis())) {
-                best = voter.report;
+                    && (best == null || estimate.backlogMillis() < best.backlogMillis())) {
+                best = estimate;
             }
         }
         return best == null ? ApplyReport.NO_BACKLOG : best;

@@ -29,6 +29,7 @@ class FlowControlTest {
         flow.record(
                 new MemberId(name, 1),
                 new ApplyReport(backlogMillis, entryMillis * MILLI),
+                match,
                 () -> match);
     }
 
@@ -69,6 +70,14 @@ class FlowControlTest {
     }
 
     @Test
+    void entriesThatWereCommittedAfterAReport_countForTheBacklog() {
+        report("late", 0, 200);
+
+        assertThat(flow.intervalNanos(committed + 1)).isZero();
+        assertThat(flow.intervalNanos(committed + 3)).isEqualTo(200 * MILLI);
+    }
+
+    @Test
     void writersGoOn_howeverLongTheBacklogIs() {
         report("restarted", 600_000, 1);
         assertThat(flow.intervalNanos(committed)).isLessThan(10 * MILLI);
@@ -105,8 +114,10 @@ class FlowControlTest {
         }
     }
 
-    @Test
-    void aLeader_keepsToThePaceOfItsSlowFollowers(@TempDir Path root) throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLeader_keepsToThePaceOfItsSlowFollowers(boolean isOneSilent, @TempDir Path root)
+            throws Exception {
         try (var group =
                 LocalGroup.started(root, 3, options -> options.machines(SlowMachine::new))) {
             var leader = group.awaitLeader();
@@ -122,6 +133,14 @@ class FlowControlTest {
             Await.until(
                     "they know their pace",
                     () -> slow.stream().allMatch(machine -> machine.count() == 3));
+            // The responses to this entry tell the leader that pace.
+            leader.commit("reported");
+            Await.until(
+                    "they have no backlog",
+                    () -> slow.stream().allMatch(machine -> machine.has("reported")));
+            if (isOneSilent) {
+                group.firewall().cut(leader.id(), group.followersOf(leader).getFirst().id());
+            }
 
             for (int i = 0; i < 16; i++) {
                 var command = "command " + i;
