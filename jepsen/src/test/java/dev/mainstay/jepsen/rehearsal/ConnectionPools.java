@@ -3,6 +3,9 @@ package dev.mainstay.jepsen.rehearsal;
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.mainstay.jepsen.cluster.Await;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLTransientConnectionException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +24,9 @@ final class ConnectionPools implements AutoCloseable {
     static final String DRIVER = "jdbc:mainstay";
 
     static final int CONNECTIONS = 6;
+
+    /// A request asks the fallback pool so many times, and waits a second each time.
+    private static final int FALLBACK_ATTEMPTS = 30;
 
     private final Sites sites;
     private final List<HikariDataSource> usual = new ArrayList<>();
@@ -41,7 +47,8 @@ final class ConnectionPools implements AutoCloseable {
         var config = pgjdbc("fallback", 0, "&options=-c%20ha.on_demote%3Dterminate");
         // Several pools can depend on the node that fails.
         config.setMaximumPoolSize(2 * CONNECTIONS);
-        // Each idle connection to a silent leader costs a request one validation.
+        config.setConnectionTimeout(1000);
+        // Few connections stay idle, because each needs a validation after a failure.
         config.setMinimumIdle(CONNECTIONS);
         config.setIdleTimeout(10_000);
         fallback = new HikariDataSource(config);
@@ -68,6 +75,24 @@ final class ConnectionPools implements AutoCloseable {
 
     HikariDataSource fallback() {
         return fallback;
+    }
+
+    Connection borrow(HikariDataSource pool) throws SQLException {
+        for (var attempt = 1; ; attempt++) {
+            try {
+                return pool.getConnection();
+            } catch (SQLTransientConnectionException e) {
+                if (!pool.equals(fallback) || attempt == FALLBACK_ATTEMPTS) {
+                    throw e;
+                }
+                // If several connections are idle after a timeout, a validation has used up the
+                // time. Their node is silent, and each of them would cost another second.
+                var state = pool.getHikariPoolMXBean();
+                if (state.getIdleConnections() > 1) {
+                    state.softEvictConnections();
+                }
+            }
+        }
     }
 
     boolean isOfDriver(HikariDataSource pool) {

@@ -232,9 +232,9 @@ final class Traffic {
         }
     }
 
-    private static Connection borrow(HikariDataSource pool) throws SQLException {
+    private Connection borrow(HikariDataSource pool) throws SQLException {
         try {
-            return pool.getConnection();
+            return pools.borrow(pool);
         } catch (SQLTransientConnectionException e) {
             throw e.getSQLState() != null
                     ? e
