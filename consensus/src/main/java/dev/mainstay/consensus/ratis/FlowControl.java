@@ -27,7 +27,8 @@ final class FlowControl {
     private record Voter(ApplyReport report, long commitIndex, LongSupplier matchIndex) {
 
         /// Adds the entries that were committed after the report. Otherwise a late response would
-        /// let the leader append without limit. As in [ApplyTimer#millisFor], one entry is free.
+        /// let the leader append without limit. The first entry does not count, because
+        /// [ApplyTimer#millisFor] counts only its age.
         ApplyReport estimate(long committed) {
             long unreported = Math.max(0, committed - commitIndex - 1);
             long millis = TimeUnit.NANOSECONDS.toMillis(unreported * report.entryNanos());
