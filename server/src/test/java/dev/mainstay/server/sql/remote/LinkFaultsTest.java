@@ -169,6 +169,30 @@ class LinkFaultsTest {
     }
 
     @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    read committed  | table t                     | truncate t                     | ! 40001
+                    read committed  | table t                     | lock t; update t set v = 1     | ! 40001
+                    read committed  | lock t in access share mode | truncate t                     | ! 40001
+                    repeatable read | table t                     | truncate t                     | 1
+                    repeatable read | table t                     | drop table t; create table t() | ! 40001
+                    """)
+    void aReader_seesNoChangeUnderItsLostLock(
+            String isolation, String read, String change, String answer) {
+        there.ask("begin isolation level " + isolation + "; " + read);
+        nodes.network.losesRequests = true;
+        nodes.isFollowerRefusing = true;
+        nodes.resetConnection();
+        assertThat(here.ask(change)).doesNotContain("!");
+        var statement = start(there, "select count(*) from t");
+        heal();
+
+        assertThat(statement.join()).startsWith(answer);
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"others", "serialization_failure"})
     void noExceptionHandler_catchesTheLossOfLocks(String condition) {
         there.ask("begin; table t; select from t for update");

@@ -18,7 +18,7 @@
 /// - Snapshots: [CatalogStore], [DatabaseCatalogs], [ChangedDatabases], [SharedParts],
 ///   [CatalogCache], [SessionCatalog], [CatalogSnapshot], [CatalogContents], [UserTypes],
 ///   [RangeTypes], [NewestCatalog], [CatalogHistory], [CatalogChangedException], [CatalogChange],
-///   [PersistentMap], [MentionedOids].
+///   [PersistentMap], [MentionedOids], [RepeatedReads].
 /// - What outlives DDL: [CatalogReads], [CatalogLookup], [DerivedValues].
 /// - The past: [PastCatalog], [PastTable].
 /// - Disk format: [CatalogKeys], [NameKeys], [CatalogCodec], [RelationCodec], [RoutineCodec],

@@ -49,6 +49,11 @@ public final class Transaction {
     final PrivateRanges privateRanges;
     private final ReadSet readSet;
     private final TablesInUse tables;
+    private final TablesRead tablesRead = new TablesRead(this);
+
+    /// Whether an earlier statement has read a table. Until then a lost ACCESS SHARE lock does no
+    /// harm, so a single query never fails for it.
+    private boolean needsReadLocks;
 
     public final WriteCounts written = new WriteCounts();
     public final RelationCounts counts = new RelationCounts();
@@ -178,6 +183,7 @@ public final class Transaction {
             dryRun.end();
         }
         locks.beginStatement();
+        needsReadLocks = !tablesRead.isEmpty();
         privateRanges.beginCommand(command, snapshots.hasOthers());
         if (snapshots.hasBegun() && isolation != Isolation.READ_COMMITTED) {
             snapshots.setCommand(command);
@@ -196,7 +202,7 @@ public final class Transaction {
     /// Returns a view that has just been opened, or closes it; see [OwnedLocks#checkAfterRead].
     private ReadView checked(ReadView view) {
         try {
-            locks.checkAfterRead();
+            locks.checkAfterRead(needsReadLocks && isolation == Isolation.READ_COMMITTED);
             return view;
         } catch (RuntimeException e) {
             view.close();
@@ -278,7 +284,7 @@ public final class Transaction {
             return own.value() == null ? null : new StoredValue(own.value(), 0, 0);
         }
         var record = rows == null ? store.record(key) : rows.record(key);
-        locks.checkAfterRead();
+        locks.checkAfterRead(false);
         return privateRanges.contains(key) ? StoredValue.own(record) : StoredValue.of(record);
     }
 
@@ -457,6 +463,10 @@ public final class Transaction {
 
     public TablesInUse tables() {
         return tables;
+    }
+
+    public TablesRead tablesRead() {
+        return tablesRead;
     }
 
     /// Cancels the current statement, and any wait of it, with 57014. Any thread.

@@ -273,6 +273,7 @@ public final class TransactionManager {
         if (view != null) {
             transaction.snapshots().begin(view, transaction.lastCommand());
             transaction.tables().forgetChecks();
+            transaction.tablesRead().noteImportedSnapshot();
         }
         return view != null;
     }

@@ -12,7 +12,7 @@
 ///   [DeferredChecks], [RowMoves], [PrivateRanges], [PrivateRange], [DeadRanges], [RetainedRanges],
 ///   [ReadRanges], [BufferedEffects], [BeforeImages], [ReusedKeys], [MoveCleanup].
 /// - Which locks a transaction takes: [KeyLocks], [WriterLocks], [TablesInUse], [SlotLock],
-///   [LoadLocks].
+///   [LoadLocks], [TablesRead].
 /// - Committing: [TransactionCommit], [RangeValidation], [IntentStaging], [IdempotentAttempts],
 ///   [IdempotentAttempt], [AsyncCommits], [AsyncCommitWindow], [EarlyLockRelease], [Predecessors].
 /// - Ids: [TransactionId], [LocalTransactionIds].

@@ -7,6 +7,7 @@ import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Privileges;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.RepeatedReads;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -119,13 +120,16 @@ final class LockCommand {
     }
 
     private void take(Relation relation, LockStmt statement) {
-        int mode = statement.mode();
-        if (context.role.isStandby() || context.asOf.isPast()) {
-            // A session on a standby takes no table locks, and the past needs none.
-            return;
+        // A session on a standby takes no table locks, and the past needs none.
+        if (!context.role.isStandby() && !context.asOf.isPast()) {
+            acquire(relation, statement);
         }
+        RepeatedReads.check(relation.oid(), context.view(), context.transaction());
+    }
+
+    private void acquire(Relation relation, LockStmt statement) {
         var wait = statement.nowait() ? LockWait.NEVER : LockWait.BLOCK;
-        if (!context.transaction().tables().lock(relation.oid(), mode, wait)) {
+        if (!context.transaction().tables().lock(relation.oid(), statement.mode(), wait)) {
             throw new SqlException(
                     SqlState.LOCK_NOT_AVAILABLE,
                     "could not obtain lock on relation \"" + relation.name() + "\"");

@@ -208,7 +208,7 @@ class LeaderLocksTest {
     }
 
     @Test
-    void aReadAfterAFailover_goesOn_ifItsLocksWereKept_orAreOnlyReadLocks() {
+    void aReadAfterAFailover_goesOn_ifItsLocksWereKept_orAreUnusedReadLocks() {
         var locker = begin(leader);
         locker.keyLocks().lock(OTHER_ROW, RowLockMode.UPDATE, LockWait.BLOCK);
         var reader = begin(leader);
@@ -223,6 +223,25 @@ class LeaderLocksTest {
             assertThat(transaction.get(ROW)).isNotNull();
             leader.commit(transaction);
         }
+    }
+
+    @Test
+    void aLaterStatementOfAReader_fails_onlyIfItsReadLockWasGrantedToAnother() {
+        var keeper = begin(leader);
+        keeper.tables().lock(8, TableLockMode.ACCESS_SHARE, LockWait.BLOCK);
+        keeper.tablesRead().add(8);
+        var loser = begin(leader);
+        loser.tables().lock(7, TableLockMode.ACCESS_SHARE, LockWait.BLOCK);
+        loser.tablesRead().add(7);
+        failOver();
+        var writer = writer(follower);
+        writer.tables().lock(7, TableLockMode.ACCESS_EXCLUSIVE, LockWait.BLOCK);
+        follower.commit(writer);
+
+        keeper.beginStatement(true);
+        leader.commit(keeper);
+        assertThatThrownBy(() -> loser.beginStatement(true))
+                .hasMessageContaining("has lost its locks");
     }
 
     @Test

@@ -45,7 +45,7 @@ final class LockKeeper {
     /// The [#firstAsked] of the transaction that this one probably retries, or null.
     @Nullable Long retriedSince;
 
-    /// The LSN at the last call of [#isBehindLog]. The session's thread only.
+    /// The last LSN at which [#isBehindLog] found the tenure intact. The session's thread only.
     private long checkedLsn = -1;
 
     /// Volatile, like the next two: written under `mutex` or by a canceller, read by any thread.
@@ -170,14 +170,14 @@ final class LockKeeper {
 
     /// Throws 40001 if locks were forfeited.
     ///
-    /// @param isWriting if false, the loss of read locks is ignored
-    void checkKept(boolean isWriting) {
-        (hasExpired() ? LockLoss.OTHERS : loss).check(isWriting);
+    /// @param needsReadLocks if false, the loss of read locks is ignored
+    void checkKept(boolean needsReadLocks) {
+        (hasExpired() ? LockLoss.OTHERS : loss).check(needsReadLocks);
     }
 
     /// Returns whether this node has applied entries of a leader that may not know of the locks.
-    /// Throws 40001 if the applied log shows that they were revoked. Read locks do not count.
-    boolean isBehindLog() {
+    /// Throws 40001 if the applied log shows that they were revoked.
+    boolean isBehindLog(boolean needsReadLocks) {
         var present = owner;
         if (present == null) {
             return false;
@@ -190,8 +190,11 @@ final class LockKeeper {
         var tenure = present.tenure();
         var lease = tenure.lease();
         boolean isRevoked = lease != null && store.status(lease) != null;
-        if ((!isRevoked && store.appliedTerm() <= tenure.term()) || held.hasOnlyReadLocks()) {
+        if (!isRevoked && store.appliedTerm() <= tenure.term()) {
             checkedLsn = lsn;
+            return false;
+        }
+        if (held.hasOnlyReadLocks() && (!needsReadLocks || held.size() == 0)) {
             return false;
         }
         if (isRevoked) {

@@ -6,7 +6,7 @@ import dev.mainstay.sql.error.SqlException;
 /// Which locks an [OwnedLocks] has forfeited.
 public enum LockLoss {
     NONE,
-    /// Only ACCESS SHARE locks. A snapshot stays correct without them, so reading may continue.
+    /// Only ACCESS SHARE locks. A snapshot stays correct without them, so it may still be read.
     READ_LOCKS,
     OTHERS;
 
@@ -18,8 +18,8 @@ public enum LockLoss {
         return this != OTHERS && forfeited.hasOnlyReadLocks() ? READ_LOCKS : OTHERS;
     }
 
-    void check(boolean isWriting) {
-        if (this == OTHERS || (this == READ_LOCKS && isWriting)) {
+    void check(boolean needsReadLocks) {
+        if (this == OTHERS || (this == READ_LOCKS && needsReadLocks)) {
             throw error();
         }
     }

@@ -347,12 +347,14 @@ public final class OwnedLocks {
     /// Throws 40001 if what this node has applied may hold another transaction's commit under one
     /// of the locks. Must follow each read that is newer than the locks. It asks the leader only
     /// after a change of leader, and only if the locks have not been reclaimed yet.
-    public void checkAfterRead() {
+    ///
+    /// @param needsReadLocks whether ACCESS SHARE locks count
+    public void checkAfterRead(boolean needsReadLocks) {
         if (assumed == null) {
-            if (keeper.isBehindLog()) {
+            if (keeper.isBehindLog(needsReadLocks)) {
                 confirm();
             }
-            keeper.checkKept(false);
+            keeper.checkKept(needsReadLocks);
         }
     }
 

@@ -1,0 +1,118 @@
+package dev.mainstay.sql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.sql.script.Server.Connection;
+import dev.mainstay.sql.txn.MemoryReplica;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// What DDL does to a fixed snapshot on a standby, which takes no table locks.
+class RepeatedReadsTest {
+    private static final String BEGIN = "begin isolation level repeatable read; ";
+    private static final String REPLACE = "drop table t cascade; create table t (a int)";
+
+    private final MemoryReplica first = new MemoryReplica();
+    private final MemoryServer leader = new MemoryServer(first.newTransactionManager());
+    private final MemoryServer follower =
+            MemoryServer.over(new MemoryReplica(first).standby().newTransactionManager())
+                    .node(2)
+                    .start();
+    private final Connection writer = leader.connect();
+    private final Connection reader = follower.connect();
+
+    @BeforeEach
+    void createTables() {
+        change(
+                """
+                create table t (a int, b int); insert into t values (1, 10), (2, 20);
+                create table spare (a int);
+                create view v as select a from t;
+                create table p (a int) partition by list (a);
+                create table p1 partition of p for values in (1);
+                create table p2 partition of p for values in (2);
+                insert into p values (1), (2)
+                """);
+    }
+
+    @AfterEach
+    void close() {
+        reader.close();
+        writer.close();
+        follower.close();
+        leader.close();
+    }
+
+    private void change(String sql) {
+        assertThat(writer.ask(sql)).doesNotContain("!");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    table t | drop table t cascade; create table t (a int)             | t
+                    table t | alter table t rename to u; alter table spare rename to t | t
+                    table t | alter table t drop a cascade, add a int                  | t
+                    table t | alter table t rename b to c; truncate t                  | t
+                    table t | alter table t enable row level security                  | t
+                    table v | create or replace view v as select b a from t            | v
+                    table p | drop table p1                                            | p
+                    table p | alter table p detach partition p1                        | p
+                    table p | drop table p1; create table p1 (a int)                   | p1
+                    lock t in access share mode; select | drop table t cascade; create table t (a int) | t
+                    """)
+    void aReadThatWouldGetOtherRows_fails(String read, String change, String table) {
+        assertThat(reader.ask(BEGIN + read)).doesNotContain("!");
+        change(change);
+
+        assertThat(reader.ask("select sum(a) from " + table)).startsWith("! 40001");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    t | truncate t
+                    t | alter table t drop b, add c int
+                    t | alter table t alter b type bigint
+                    t | create index on t (a)
+                    v | truncate t
+                    p | truncate p1
+                    p | create table p3 partition of p for values in (3); insert into p values (3)
+                    p | drop table t cascade; create table t (a int)
+                    """)
+    void aReadThatGetsTheSameRows_goesOn(String table, String change) {
+        reader.ask(BEGIN + "table t; table v; table p");
+        change(change);
+
+        assertThat(reader.ask("select sum(a) from " + table)).startsWith("3");
+    }
+
+    @Test
+    void aTableThatWasReplacedBeforeItsFirstRead_isEmpty_asInPostgres() {
+        reader.ask(BEGIN + "table p");
+        change(REPLACE + "; insert into t values (5)");
+
+        assertThat(reader.ask("select count(*) from t")).startsWith("0");
+        assertThat(reader.ask("select count(*) from t")).startsWith("0");
+    }
+
+    @Test
+    void theWorkerOfAParallelDump_copiesNoReplacedTable() {
+        reader.ask(BEGIN + "lock t in access share mode");
+        var name = reader.ask("select pg_export_snapshot()").lines().findFirst().orElseThrow();
+        change(REPLACE);
+        try (var worker = follower.connect()) {
+            assertThat(worker.ask(BEGIN + "set transaction snapshot '" + name + "'"))
+                    .doesNotContain("!");
+
+            assertThat(worker.ask("copy t to stdout")).startsWith("! 40001");
+        }
+    }
+}
