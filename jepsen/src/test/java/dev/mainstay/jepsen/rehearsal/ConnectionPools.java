@@ -25,7 +25,7 @@ final class ConnectionPools implements AutoCloseable {
 
     static final int CONNECTIONS = 6;
 
-    /// A request asks the fallback pool so many times, and waits a second each time.
+    /// A request asks the fallback pool this many times, and waits a second each time.
     private static final int FALLBACK_ATTEMPTS = 30;
 
     private final Sites sites;
