@@ -102,14 +102,17 @@ final class DescriptorTexts implements StoredSqlDisplay, ObjectDescriber {
             return deparser(isPretty)
                     .expression(Objects.requireNonNull(query.where), renamed(relation));
         }
-        var partition = InheritanceTables.partitionOf(sql, env.catalog());
-        var parent =
-                partition == null
-                        ? null
-                        : InheritanceTree.partitionedParent(env.catalog(), partition);
-        if (partition != null && parent != null) {
-            return new PartitionText(env.catalog(), deparser(isPretty), parent)
-                    .bound(requireNonNull(partition.inheritance().bound()));
+        // `pg_class` shows the snapshot, which may still have a detached or dropped partition.
+        for (var catalog : List.of(env.catalog(), env.catalog().ofSnapshot())) {
+            var partition = InheritanceTables.partitionOf(sql, catalog);
+            var parent =
+                    partition == null
+                            ? null
+                            : InheritanceTree.partitionedParent(catalog, partition);
+            if (partition != null && parent != null) {
+                return new PartitionText(catalog, deparser(isPretty), parent)
+                        .bound(requireNonNull(partition.inheritance().bound()));
+            }
         }
         if (sql.isEmpty() || sql.startsWith(RuleAction.PREFIX) || QUERY.matcher(sql).lookingAt()) {
             throw SqlErrors.invalidParameter("input is a query, not an expression");
