@@ -94,6 +94,70 @@ class RepeatedReadsTest {
         assertThat(reader.ask("select sum(a) from " + table)).startsWith("3");
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    p | create table d partition of p default | select | create table p3 partition of p for values in (3)
+                    p | select | drop table p1 | drop table p2
+                    p | select | create table p3 partition of p for values in (3) | drop table p3
+                    p | select | select | alter table p detach partition p1; truncate p1; alter table p attach partition p1 for values in (3)
+                    v | select | create or replace view v as select b a from t | create or replace view v as select 1 a
+                    v | select | select | alter view v set (security_invoker)
+                    t | select | alter table t rename to u; alter table spare rename to t | drop table t; create table t (a int)
+                    t | create role app; alter table t enable row level security | select | alter table t owner to app
+                    t | alter table t add c int generated always as (a) virtual | select | alter table t alter c set expression as (b)
+                    t | create table child () inherits (t) | select | drop table child
+                    t | create schema s | select | drop table t cascade; create table s.t (a int)
+                    s.u | create schema s create table u () | select | drop schema s cascade; create schema s create table u ()
+                    """)
+    void aRead_isComparedWithTheLastOne(
+            String table, String beforeSnapshot, String beforeRead, String afterRead) {
+        change(beforeSnapshot);
+        reader.ask("set search_path = public, s");
+        reader.ask(BEGIN + "select");
+        change(beforeRead);
+        assertThat(reader.ask("table " + table + "; table " + table)).doesNotContain("!");
+        change(afterRead);
+
+        assertThat(reader.ask("table " + table)).startsWith("! 40001");
+    }
+
+    @Test
+    void ownDdl_isNoConflict_evenIfItIsRolledBack() {
+        try (var exporter = leader.connect()) {
+            exporter.ask(BEGIN);
+            var name =
+                    exporter.ask("select pg_export_snapshot()").lines().findFirst().orElseThrow();
+            change(BEGIN + "set transaction snapshot '" + name + "'");
+            change("table p; savepoint s; truncate p1; table p; rollback to s");
+
+            assertThat(writer.ask("select sum(a) from p")).startsWith("3");
+        }
+    }
+
+    @Test
+    void aChildThatWasNotRead_mayBeDropped() {
+        change("create table child () inherits (t)");
+        reader.ask(BEGIN + "table only t");
+        change("drop table child");
+
+        assertThat(reader.ask("select sum(a) from only t")).startsWith("3");
+    }
+
+    @Test
+    void theBoundOfAPartition_isShownAfterItsDetach() {
+        reader.ask(BEGIN + "select");
+        change("alter table p detach partition p1");
+
+        assertThat(
+                        reader.ask(
+                                "select pg_get_expr(relpartbound, oid) from pg_class where relname"
+                                        + " = 'p1'"))
+                .startsWith("FOR VALUES IN (1)");
+    }
+
     @Test
     void aTableThatWasReplacedBeforeItsFirstRead_isEmpty_asInPostgres() {
         reader.ask(BEGIN + "table p");
@@ -112,7 +176,7 @@ class RepeatedReadsTest {
             assertThat(worker.ask(BEGIN + "set transaction snapshot '" + name + "'"))
                     .doesNotContain("!");
 
-            assertThat(worker.ask("copy t to stdout")).startsWith("! 40001");
+            assertThat(worker.ask("table t")).startsWith("! 40001");
         }
     }
 }

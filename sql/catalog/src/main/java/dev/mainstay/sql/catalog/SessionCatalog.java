@@ -73,6 +73,8 @@ public final class SessionCatalog {
     /// The last result of [#past].
     private @Nullable CatalogSnapshot past;
 
+    private @Nullable RepeatedReads repeatedReads;
+
     public SessionCatalog(CatalogStore store) {
         this.store = store;
     }
@@ -207,6 +209,16 @@ public final class SessionCatalog {
             past = known;
         }
         return known;
+    }
+
+    /// Returns the record of the relations that the session's transaction has read.
+    public RepeatedReads repeatedReads(Transaction transaction) {
+        if (repeatedReads == null || !repeatedReads.transaction.equals(transaction)) {
+            repeatedReads =
+                    new RepeatedReads(
+                            transaction, key -> transaction.equals(owner) && touched.contains(key));
+        }
+        return repeatedReads;
     }
 
     /// Returns an epoch that no other catalog has.

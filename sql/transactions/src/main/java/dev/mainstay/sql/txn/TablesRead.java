@@ -1,17 +1,13 @@
 package dev.mainstay.sql.txn;
 
-import java.util.HashSet;
-import java.util.Set;
-
-/// Records what a transaction has read, and so relies on ACCESS SHARE locks for. The transaction
-/// may lose those locks, and a session on a standby takes none. Not thread-safe.
+/// Checks that a transaction has had the ACCESS SHARE locks that its earlier reads rely on. The
+/// transaction may lose those locks, and a session on a standby takes none. Not thread-safe.
 public final class TablesRead {
     private final Transaction transaction;
 
-    /// The tables and views that were read under a fixed snapshot.
-    private final Set<Integer> relations = new HashSet<>(0);
+    /// The LSN of the snapshot from which READ COMMITTED has first read a table.
+    private long firstLsn = Long.MAX_VALUE;
 
-    private boolean hasRead;
     private boolean hasReadUnlocked;
     private boolean isSnapshotImported;
 
@@ -19,31 +15,32 @@ public final class TablesRead {
         this.transaction = transaction;
     }
 
-    /// Records that a statement reads a table or view, or that LOCK TABLE has named it.
-    public void add(int relation) {
-        hasRead = true;
+    /// Records that the current statement reads a table or view. Under READ COMMITTED, throws 40001
+    /// if the statement could see changes under a lost lock. The first snapshot needs no lock, so a
+    /// plain query never fails for one.
+    public void noteRead() {
         hasReadUnlocked |= !transaction.tables().locksReads();
-        if (transaction.isolation() != Isolation.READ_COMMITTED) {
-            relations.add(relation);
+        if (transaction.isolation() == Isolation.READ_COMMITTED
+                && !transaction.dryRun.isRunning()) {
+            long lsn = transaction.snapshots().lsn();
+            if (lsn > firstLsn) {
+                transaction.locks.checkAfterRead(true);
+            }
+            firstLsn = Math.min(firstLsn, lsn);
         }
-    }
-
-    boolean isEmpty() {
-        return !hasRead;
-    }
-
-    /// Returns whether a fixed snapshot has read a relation. An imported snapshot counts as having
-    /// read all, because the workers of a parallel dump rely on the locks of the exporter.
-    public boolean contains(int relation) {
-        return isSnapshotImported || relations.contains(relation);
     }
 
     void noteImportedSnapshot() {
         isSnapshotImported = true;
     }
 
-    /// Returns whether the transaction has locked all that it [#contains]. Throws 40001 if it has
-    /// lost those locks.
+    /// Whether the transaction relies on the locks of another, as a worker of a parallel dump does.
+    public boolean isSnapshotImported() {
+        return isSnapshotImported;
+    }
+
+    /// Returns whether the transaction has itself locked all that it relies on. Throws 40001 if it
+    /// has lost those locks.
     public boolean checkLocked() {
         transaction.locks.checkAfterRead(true);
         return !hasReadUnlocked && !isSnapshotImported;

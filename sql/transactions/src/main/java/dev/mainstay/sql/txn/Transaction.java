@@ -51,10 +51,6 @@ public final class Transaction {
     private final TablesInUse tables;
     private final TablesRead tablesRead = new TablesRead(this);
 
-    /// Whether an earlier statement has read a table. Until then a lost ACCESS SHARE lock does no
-    /// harm, so a single query never fails for it.
-    private boolean needsReadLocks;
-
     public final WriteCounts written = new WriteCounts();
     public final RelationCounts counts = new RelationCounts();
     private final DeferredChecks deferred;
@@ -183,7 +179,6 @@ public final class Transaction {
             dryRun.end();
         }
         locks.beginStatement();
-        needsReadLocks = !tablesRead.isEmpty();
         privateRanges.beginCommand(command, snapshots.hasOthers());
         if (snapshots.hasBegun() && isolation != Isolation.READ_COMMITTED) {
             snapshots.setCommand(command);
@@ -202,7 +197,7 @@ public final class Transaction {
     /// Returns a view that has just been opened, or closes it; see [OwnedLocks#checkAfterRead].
     private ReadView checked(ReadView view) {
         try {
-            locks.checkAfterRead(needsReadLocks && isolation == Isolation.READ_COMMITTED);
+            locks.checkAfterRead(false);
             return view;
         } catch (RuntimeException e) {
             view.close();

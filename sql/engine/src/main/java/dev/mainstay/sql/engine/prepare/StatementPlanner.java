@@ -9,7 +9,6 @@ import dev.mainstay.sql.analyze.VariableResolver;
 import dev.mainstay.sql.ast.PreparableStmt;
 import dev.mainstay.sql.catalog.CatalogReads;
 import dev.mainstay.sql.catalog.CatalogView;
-import dev.mainstay.sql.catalog.RepeatedReads;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.execute.Execution;
@@ -299,8 +298,8 @@ public final class StatementPlanner {
         check(planned.schemas(), planned.routines(), env);
         AccessControl.check(
                 env.catalog(), env.session().identity().currentRole(), planned.accesses());
-        for (var access : planned.accesses()) {
-            RepeatedReads.check(access.relation(), env.catalog(), work.transaction());
+        for (var lock : planned.locks().locks()) {
+            work.catalog().repeatedReads(work.transaction()).check(lock.relation(), env.catalog());
         }
         var generic = planned.usablePlan();
         if (!generic.isReadOnly() && env.catalog().pastRevision() != 0) {

@@ -7,7 +7,6 @@ import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Privileges;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.catalog.RepeatedReads;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -124,7 +123,8 @@ final class LockCommand {
         if (!context.role.isStandby() && !context.asOf.isPast()) {
             acquire(relation, statement);
         }
-        RepeatedReads.check(relation.oid(), context.view(), context.transaction());
+        var work = context.work();
+        work.catalog().repeatedReads(work.transaction()).check(relation.oid(), context.view());
     }
 
     private void acquire(Relation relation, LockStmt statement) {

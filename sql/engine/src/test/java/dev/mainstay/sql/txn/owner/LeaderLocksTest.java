@@ -226,22 +226,23 @@ class LeaderLocksTest {
     }
 
     @Test
-    void aLaterStatementOfAReader_fails_onlyIfItsReadLockWasGrantedToAnother() {
+    void aLaterRead_fails_onlyIfItsReadLockWasGrantedToAnother() {
         var keeper = begin(leader);
         keeper.tables().lock(8, TableLockMode.ACCESS_SHARE, LockWait.BLOCK);
-        keeper.tablesRead().add(8);
+        keeper.tablesRead().noteRead();
         var loser = begin(leader);
         loser.tables().lock(7, TableLockMode.ACCESS_SHARE, LockWait.BLOCK);
-        loser.tablesRead().add(7);
+        loser.tablesRead().noteRead();
         failOver();
         var writer = writer(follower);
         writer.tables().lock(7, TableLockMode.ACCESS_EXCLUSIVE, LockWait.BLOCK);
         follower.commit(writer);
 
         keeper.beginStatement(true);
+        keeper.tablesRead().noteRead();
         leader.commit(keeper);
-        assertThatThrownBy(() -> loser.beginStatement(true))
-                .hasMessageContaining("has lost its locks");
+        loser.beginStatement(true);
+        assertThatThrownBy(loser.tablesRead()::noteRead).hasMessageContaining("has lost its locks");
     }
 
     @Test
