@@ -454,7 +454,8 @@ public final class MemoryReplica implements ReplicatedStore {
 
     @Override
     public long appliedTerm() {
-        return store.position().term();
+        // A leader that had applied a later term would know that it is deposed.
+        return isDeposed ? term : store.position().term();
     }
 
     @Override
