@@ -18,6 +18,7 @@ import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.catalog.RoleSettings;
 import dev.mainstay.sql.change.ChangeLogFloor;
 import dev.mainstay.sql.change.ChangeLogSwitch;
+import dev.mainstay.sql.change.IdleSlots;
 import dev.mainstay.sql.change.SlotStore;
 import dev.mainstay.sql.engine.SqlEngine;
 import dev.mainstay.sql.error.SqlException;
@@ -65,6 +66,7 @@ final class SqlUpkeep implements AutoCloseable {
     private final SubscriptionLauncher subscriptions;
     private final RetainedRanges retained;
     private final ChangeLogFloor logFloor;
+    private final IdleSlots idleSlots;
     private boolean isCatalogChecked;
 
     SqlUpkeep(
@@ -84,6 +86,7 @@ final class SqlUpkeep implements AutoCloseable {
                 () -> OpenSnapshots.ofCluster(sessions, cluster).oldestStatementNanos());
         retained = new RetainedRanges(transactions);
         logFloor = new ChangeLogFloor(transactions.store());
+        idleSlots = new IdleSlots(transactions, System::nanoTime);
         subscriptions = new SubscriptionLauncher(sessions, transactions, cluster::id);
         indexUpgrade = new IndexUpgrade(transactions, sessions);
     }
@@ -240,10 +243,10 @@ final class SqlUpkeep implements AutoCloseable {
 
     private void limitSlots() {
         long bytes = sessions.setting("max_slot_wal_keep_size") << 20;
-        long millis = TimeUnit.SECONDS.toMillis(sessions.setting("idle_replication_slot_timeout"));
+        var idle = idleSlots.find(sessions.setting("idle_replication_slot_timeout"));
         var slots = new SlotStore(transactions);
         slots.dropAbandoned();
-        for (var name : slots.limit(bytes, millis)) {
+        for (var name : slots.limit(bytes, idle)) {
             LOG.warn(
                     "the replication slot {} is lost: it was too far behind, or idle for too long",
                     name);

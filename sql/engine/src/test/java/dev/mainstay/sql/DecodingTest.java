@@ -18,6 +18,7 @@ import dev.mainstay.support.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -268,7 +269,7 @@ class DecodingTest {
     @Test
     void aLostSlot_isAnError() {
         run("insert into t values (1)");
-        assertThat(new SlotStore(transactions).limit(0, 0)).containsExactly("s");
+        assertThat(new SlotStore(transactions).limit(0, Set.of())).containsExactly("s");
 
         assertThat(client.ask(session, "select * from " + CHANGES))
                 .isEqualTo("! 55000 can no longer get changes from replication slot \"s\"\n");

@@ -10,6 +10,7 @@ import dev.mainstay.statemachine.command.Command.PutSetting;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.Forks;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -93,21 +94,13 @@ class SlotsTest {
         ask("insert into t values (repeat('a', 2000))");
         ask("select pg_create_physical_replication_slot('young', true)");
 
-        assertThat(slots.limit(-1, 0)).isEmpty();
-        assertThat(slots.limit(1_000, 60_000_000)).containsExactly("old");
-        assertThat(slots.limit(1_000, 0)).isEmpty();
+        assertThat(slots.limit(-1, Set.of())).isEmpty();
+        assertThat(slots.limit(1_000, Set.of())).containsExactly("old");
+        assertThat(slots.limit(1_000, Set.of())).isEmpty();
 
         assertThat(ask("select array_agg(wal_status order by slot_name) from pg_replication_slots"))
                 .isEqualTo("{NULL,lost,reserved}");
         assertThat(ask("select pg_replication_slot_advance('old', 'FF/0')")).startsWith("! 55000");
-    }
-
-    @Test
-    void oneThatIsIdleForTooLong_isLost() {
-        ask("select pg_create_physical_replication_slot('s', true)");
-        ask("select pg_sleep(0.01)");
-
-        assertThat(slots.limit(-1, 1)).containsExactly("s");
     }
 
     @Test

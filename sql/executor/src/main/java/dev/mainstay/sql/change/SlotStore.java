@@ -15,6 +15,7 @@ import dev.mainstay.statemachine.mvcc.Position;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.support.LsnText;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -210,24 +211,23 @@ public final class SlotStore {
     /// their names. Called on the leader.
     ///
     /// @param bytes the greatest lag; negative for no limit
-    /// @param idleMillis the longest idle time; 0 for no limit
-    public List<String> limit(long bytes, long idleMillis) {
+    /// @param idle the slots that [IdleSlots] has found
+    public List<String> limit(long bytes, Set<String> idle) {
         try (var view = transactions.store().open()) {
-            if (beyond(view, bytes, idleMillis).isEmpty()) {
+            if (beyond(view, bytes, idle).isEmpty()) {
                 return List.of();
             }
         }
         return change((transaction, view) -> {
-            var found = beyond(view, bytes, idleMillis);
+            var found = beyond(view, bytes, idle);
             found.forEach(slot -> transaction.put(slot.key(), slot.givenUp().value()));
             return found.stream().map(StoredSlot::name).toList();
         });
     }
 
     /// Returns the slots beyond a limit, and those whose history was discarded for lack of space.
-    private List<StoredSlot> beyond(ReadView view, long bytes, long idleMillis) {
+    private List<StoredSlot> beyond(ReadView view, long bytes, Set<String> idle) {
         long lsn = view.position().lsn();
-        long now = System.currentTimeMillis();
         return StoredSlot.all(view).stream()
                 .filter(slot -> slot.revision() != 0)
                 .filter(slot ->
@@ -235,9 +235,7 @@ public final class SlotStore {
                                 || (bytes >= 0
                                         && lsn - slot.lsn() > bytes
                                         && lsn - slot.settled(view).lsn() > bytes)
-                                || (idleMillis > 0
-                                        && now - slot.usedMillis() > idleMillis
-                                        && !isActive(slot)))
+                                || (idle.contains(slot.name()) && !isActive(slot)))
                 .toList();
     }
 

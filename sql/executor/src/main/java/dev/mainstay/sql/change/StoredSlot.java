@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param revision the revision that is visible at `lsn`; 0 if the slot retains nothing
 /// @param lsn 0 if it has never retained anything
-/// @param usedMillis when it was created or last advanced, since 1970
+/// @param usedMillis when it was created or last advanced, since 1970. Only a leader that runs
+///   release 0.4 uses it; see [IdleSlots]
 /// @param isStreamed whether the client of a stream has confirmed `lsn`; see [#settled]
 public record StoredSlot(
         ReplicationSlots.Definition definition,

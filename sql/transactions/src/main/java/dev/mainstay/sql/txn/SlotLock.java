@@ -18,9 +18,6 @@ import org.jspecify.annotations.Nullable;
 /// its node has died. Belongs to one thread.
 public final class SlotLock implements AutoCloseable {
 
-    /// The second byte of the lock's key. Advisory locks have 1 and 2.
-    private static final byte KIND = 3;
-
     private final OwnedLocks owner;
 
     private SlotLock(OwnedLocks owner) {
@@ -50,21 +47,21 @@ public final class SlotLock implements AutoCloseable {
         }
     }
 
-    private static Key key(String slot) {
+    public static Key key(String slot) {
         long hash =
                 UUID.nameUUIDFromBytes(slot.getBytes(StandardCharsets.UTF_8))
                         .getMostSignificantBits();
         return Key.wrap(
                 ByteBuffer.allocate(LockRequest.ADVISORY_BYTES)
                         .put(LockRequest.ADVISORY)
-                        .put(KIND)
+                        .put(LockRequest.SLOT)
                         .putLong(hash)
                         .array());
     }
 
     /// Returns whether a lock in the leader's table is that of a slot.
     public static boolean matches(LockStatus lock) {
-        return lock.isAdvisory() && lock.request().key().bytes()[1] == KIND;
+        return LockRequest.isSlot(lock.request().key());
     }
 
     /// Returns false if another session may have had the lock. Waits for a leader while that is in

@@ -15,6 +15,9 @@ public record LockRequest(Key key, int mode) {
     public static final byte ADVISORY = 1;
     private static final byte RESERVATION = 2;
 
+    /// The second byte of the key of a replication slot's lock. Other advisory locks have 1 and 2.
+    public static final byte SLOT = 3;
+
     /// The number of no relation. DDL locks it in place of the objects that it changes, and a wait
     /// for its holders is one for the holders of every table in the database.
     public static final int ANY_TABLE = 0;
@@ -100,6 +103,10 @@ public record LockRequest(Key key, int mode) {
 
     public static boolean isAdvisory(Key key) {
         return key.bytes()[0] == ADVISORY;
+    }
+
+    public static boolean isSlot(Key key) {
+        return isAdvisory(key) && key.bytes()[1] == SLOT;
     }
 
     boolean isRow() {

@@ -45,6 +45,9 @@ public final class LockTable {
     /// in only one at a time.
     final Map<Integer, Waiter> waitingSessions = new HashMap<>();
 
+    /// See [#takeUsedSlots].
+    private final Set<Key> usedSlots = new HashSet<>();
+
     private final SpilledOwners spilled;
     private final LockHistory history = new LockHistory();
     private final LongAdder waits = new LongAdder();
@@ -203,6 +206,23 @@ public final class LockTable {
         queue.add(owner, request.bit());
         owner.grantedNanos = System.nanoTime();
         history.add(queue.key, request.bit());
+        noteUse(owner, queue.key);
+    }
+
+    private void noteUse(Owner owner, Key key) {
+        if (owner.session != 0 && LockRequest.isSlot(key)) {
+            usedSlots.add(key);
+        }
+    }
+
+    /// Returns the keys of the replication slots that a session has held at any moment since the
+    /// previous call.
+    public Set<Key> takeUsedSlots() {
+        return read(() -> {
+            var used = Set.copyOf(usedSlots);
+            usedSlots.removeIf(key -> !queues.containsKey(key));
+            return used;
+        });
     }
 
     /// Returns whether the table is so small that no call reads a file or keeps others waiting.
@@ -464,6 +484,7 @@ public final class LockTable {
         }
         owner.held.add(queue);
         queue.add(owner, modes);
+        noteUse(owner, key);
         return true;
     }
 

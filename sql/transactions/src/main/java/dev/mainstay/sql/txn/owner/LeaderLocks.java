@@ -280,6 +280,11 @@ public final class LeaderLocks {
         return table.isBlocking(session);
     }
 
+    /// See [LockTable#takeUsedSlots].
+    public Set<Key> takeUsedSlots() {
+        return table.takeUsedSlots();
+    }
+
     /// See [LockTable#list].
     List<LockStatus> list(IntPredicate sessions) {
         cached.recallAll(store.term());
