@@ -60,6 +60,29 @@ class IdleSlotsTest {
     }
 
     @Test
+    void theView_tellsAnIdleSlotFromOneThatWasTooFarBehind() {
+        run("select pg_create_physical_replication_slot('c', true)");
+        run("create table t (a int)");
+
+        assertThat(new SlotStore(transactions).limit(0, idleAfter(61))).hasSize(3);
+
+        run("set ha.postgres_version = 18");
+        var reasons =
+                "select array_agg(invalidation_reason order by slot_name) from"
+                        + " pg_replication_slots";
+        assertThat(client.ask(session, reasons))
+                .startsWith("{idle_timeout,idle_timeout,wal_removed}\n");
+    }
+
+    @Test
+    void aRefusedCreation_isNoUseOfTheSlotThatHasTheName() {
+        assertThat(client.ask(session, "select pg_create_physical_replication_slot('b', true)"))
+                .startsWith("! 42710 ");
+
+        assertThat(idleAfter(61)).contains("b");
+    }
+
+    @Test
     void aTimeoutOfZero_isNoLimit() {
         assertThat(idleAfter(61)).hasSize(2);
 

@@ -35,12 +35,14 @@ public interface ReplicationSlots {
     ///
     /// @param lsn the slot's position; 0 if it has never retained anything
     /// @param status the `wal_status`
+    /// @param hasTimedOut whether the slot is lost because it was idle for too long
     /// @param activeProcess the session that uses the slot, on any node
     record SlotStatus(
             Definition definition,
             long lsn,
             boolean isKept,
             @Nullable String status,
+            boolean hasTimedOut,
             @Nullable Integer activeProcess) {}
 
     /// The arguments of `pg_logical_slot_get_changes` and its relatives.

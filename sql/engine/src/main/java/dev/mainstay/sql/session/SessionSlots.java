@@ -107,6 +107,7 @@ public final class SessionSlots implements ReplicationSlots {
                                     slot.settled(view).lsn(),
                                     slot.isKept(view),
                                     walStatus(slot, view),
+                                    slot.hasTimedOut(),
                                     processes.get(slot.name())))
                     .toList();
         }
@@ -197,7 +198,8 @@ public final class SessionSlots implements ReplicationSlots {
         if (slot.plugin() != null) {
             LogicalDecoder.checkPlugin(slot.plugin());
         }
-        if (locks.containsKey(name) || !tryLock(name, false)) {
+        // Taking the lock would count as a use of the slot that has the name.
+        if (locks.containsKey(name) || store().isPermanent(name) || !tryLock(name, false)) {
             throw SlotStore.exists(name);
         }
         try {

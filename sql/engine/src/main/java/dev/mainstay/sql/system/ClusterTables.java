@@ -234,10 +234,11 @@ final class ClusterTables {
                 }
             }
             boolean isLogical = slot.definition().plugin() != null;
+            var reason = slot.hasTimedOut() ? "idle_timeout" : "wal_removed";
             request.add(
                     cells.nulls(2)
                             .value(isLogical ? (Object) false : null)
-                            .text("lost".equals(slot.status()) ? "wal_removed" : null)
+                            .text("lost".equals(slot.status()) ? reason : null)
                             .flag(slot.definition().isFailover()));
         }
     }

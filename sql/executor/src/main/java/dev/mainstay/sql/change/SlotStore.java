@@ -57,7 +57,13 @@ public final class SlotStore {
 
     private static StoredSlot used(Definition slot, long revision, long lsn) {
         return new StoredSlot(
-                slot, revision, lsn, System.currentTimeMillis(), false, StoredSlot.Failures.NONE);
+                slot,
+                revision,
+                lsn,
+                System.currentTimeMillis(),
+                false,
+                false,
+                StoredSlot.Failures.NONE);
     }
 
     private static long add(Transaction transaction, ReadView view, StoredSlot slot, long most) {
@@ -73,6 +79,19 @@ public final class SlotStore {
         }
         transaction.put(slot.key(), slot.value());
         return slot.lsn();
+    }
+
+    /// Returns whether a permanent slot has this name. Asks the leader only to confirm that one
+    /// has.
+    public boolean isPermanent(String name) {
+        try (var view = transactions.store().open()) {
+            if (!StoredSlot.isPermanent(view, name)) {
+                return false;
+            }
+        }
+        try (var view = transactions.store().open(Recency.STRICT)) {
+            return StoredSlot.isPermanent(view, name);
+        }
     }
 
     public static SqlException exists(String name) {
@@ -114,6 +133,7 @@ public final class SlotStore {
                         target,
                         System.currentTimeMillis(),
                         isStreamed,
+                        false,
                         target > slot.lsn() ? StoredSlot.Failures.NONE : slot.failures());
         transaction.put(next.key(), next.value());
         return target;
@@ -182,7 +202,7 @@ public final class SlotStore {
     public void giveUp(String name) {
         change((transaction, view) -> {
             var slot = StoredSlot.find(view, name);
-            transaction.put(slot.key(), slot.givenUp().value());
+            transaction.put(slot.key(), slot.givenUp(false).value());
             return name;
         });
     }
@@ -220,7 +240,9 @@ public final class SlotStore {
         }
         return change((transaction, view) -> {
             var found = beyond(view, bytes, idle);
-            found.forEach(slot -> transaction.put(slot.key(), slot.givenUp().value()));
+            for (var slot : found) {
+                transaction.put(slot.key(), slot.givenUp(idle.contains(slot.name())).value());
+            }
             return found.stream().map(StoredSlot::name).toList();
         });
     }

@@ -18,19 +18,21 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// A replication slot as it is stored, under its name in [Keyspace#SLOTS]. The value of a permanent
-/// physical slot ends after `usedMillis`, as in format 2.
+/// physical slot ends after `usedMillis`, as in format 2, unless the slot has timed out.
 ///
 /// @param revision the revision that is visible at `lsn`; 0 if the slot retains nothing
 /// @param lsn 0 if it has never retained anything
 /// @param usedMillis when it was created or last advanced, since 1970. Only a leader that runs
 ///   release 0.4 uses it; see [IdleSlots]
 /// @param isStreamed whether the client of a stream has confirmed `lsn`; see [#settled]
+/// @param hasTimedOut whether it is lost because it was idle for too long
 public record StoredSlot(
         ReplicationSlots.Definition definition,
         long revision,
         long lsn,
         long usedMillis,
         boolean isStreamed,
+        boolean hasTimedOut,
         Failures failures) {
 
     /// The readers that have failed since the slot last advanced.
@@ -54,6 +56,7 @@ public record StoredSlot(
     private static final int TWO_PHASE = 2;
     private static final int STREAMED = 4;
     private static final int FAILOVER = 8;
+    private static final int TIMED_OUT = 16;
 
     /// The most transactions that [#settled] passes.
     private static final int SETTLE_MAX = 200;
@@ -75,6 +78,11 @@ public record StoredSlot(
             }
         }
         return found;
+    }
+
+    static boolean isPermanent(ReadView view, String name) {
+        var record = view.record(key(name));
+        return record != null && !decode(name, record).definition.isTemporary();
     }
 
     /// Returns a slot, or throws 42704.
@@ -110,6 +118,7 @@ public record StoredSlot(
                 lsn,
                 usedMillis,
                 (flags & STREAMED) != 0,
+                (flags & TIMED_OUT) != 0,
                 value.remaining() == 0 ? Failures.NONE : new Failures(value.int32(), value.text()));
     }
 
@@ -129,11 +138,12 @@ public record StoredSlot(
     byte[] value() {
         var value = new ByteSink(64).int64(revision).int64(lsn).int64(usedMillis);
         var plugin = definition.plugin();
-        if (plugin != null || definition.isTemporary()) {
+        if (plugin != null || definition.isTemporary() || hasTimedOut) {
             value.int8(
                     (definition.isTemporary() ? TEMPORARY : 0)
                             | (definition.isTwoPhase() ? TWO_PHASE : 0)
                             | (isStreamed ? STREAMED : 0)
+                            | (hasTimedOut ? TIMED_OUT : 0)
                             | (definition.isFailover() ? FAILOVER : 0));
             value.int32(definition.database());
         }
@@ -196,15 +206,16 @@ public record StoredSlot(
 
     StoredSlot failed(String error) {
         var more = new Failures(failures.count + 1, error);
-        return new StoredSlot(definition, revision, lsn, usedMillis, isStreamed, more);
+        return new StoredSlot(definition, revision, lsn, usedMillis, isStreamed, hasTimedOut, more);
     }
 
     StoredSlot with(ReplicationSlots.Definition changed) {
-        return new StoredSlot(changed, revision, lsn, usedMillis, isStreamed, failures);
+        return new StoredSlot(
+                changed, revision, lsn, usedMillis, isStreamed, hasTimedOut, failures);
     }
 
-    StoredSlot givenUp() {
-        return new StoredSlot(definition, 0, lsn, usedMillis, false, Failures.NONE);
+    StoredSlot givenUp(boolean isIdle) {
+        return new StoredSlot(definition, 0, lsn, usedMillis, false, isIdle, Failures.NONE);
     }
 
     /// Returns the slot at the position that counts as confirmed. Storing a position is a commit,
@@ -229,6 +240,7 @@ public record StoredSlot(
                                 next.lsn(),
                                 usedMillis,
                                 true,
+                                false,
                                 failures);
             }
         }
