@@ -106,7 +106,7 @@ public record LockRequest(Key key, int mode) {
     }
 
     public static boolean isSlot(Key key) {
-        return isAdvisory(key) && key.bytes()[1] == SLOT;
+        return isAdvisory(key) && key.length() == ADVISORY_BYTES && key.bytes()[1] == SLOT;
     }
 
     boolean isRow() {
