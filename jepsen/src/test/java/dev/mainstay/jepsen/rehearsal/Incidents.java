@@ -38,7 +38,11 @@ final class Incidents {
         all.put("kill-follower", () -> kill("a follower", follower(), Effect.DISTURBS_NODES));
         all.put(
                 "kill-standby",
-                () -> kill("the standby's leader", sites.leader(sites.standby()), Effect.NONE));
+                () ->
+                        kill(
+                                "the standby's leader",
+                                sites.leader(sites.standby()),
+                                Effect.DISTURBS_STANDBY));
         all.put("switchover", this::switchOver);
         all.put("lose-zone", this::loseZone);
         all.put("replace", this::replace);

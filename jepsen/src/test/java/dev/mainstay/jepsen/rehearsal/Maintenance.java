@@ -199,7 +199,8 @@ final class Maintenance {
         }
     }
 
-    /// Dumps the shop from a follower, restores it into PostgreSQL, and checks it there.
+    /// Dumps the shop from a follower or a standby node, restores it into PostgreSQL, and checks it
+    /// there.
     private void dump() throws Exception {
         var source = sites.conninfo() + " user=postgres target_session_attrs=prefer-standby";
         repeat("pg_dump", _ -> program("pg_dump", "-Fc", "-Z0", "-f", dumpFile.toString(), source));

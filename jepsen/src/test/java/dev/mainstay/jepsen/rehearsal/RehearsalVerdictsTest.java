@@ -86,4 +86,16 @@ class RehearsalVerdictsTest {
         assertThat(timeline.cause(timeline.failures().getFirst()).isPresent())
                 .isEqualTo(isExplained);
     }
+
+    @Test
+    void anIncidentAtTheStandby_explainsOnlyTheErrorsOfADump() {
+        timeline.add(new Timeline.Step("a step", Timeline.Effect.DISTURBS_STANDBY, 0, 1_000));
+        for (var work : List.of(Timeline.DUMP, "a request")) {
+            timeline.failed(work, new SQLException("planted", "08006"), 0, "", false);
+        }
+
+        assertThat(timeline.failures())
+                .map(failure -> timeline.cause(failure).isPresent())
+                .containsExactly(true, false);
+    }
 }

@@ -22,6 +22,9 @@ final class Timeline {
     static final Set<String> RETRIED =
             Set.of("40001", "40P01", "57P03", "25006", "57P01", "08007", "08001", "08003", "08006");
 
+    /// The work of the operator that connects to any node but the leader.
+    static final String DUMP = "operator: pg_dump";
+
     /// The errors of a session that its node has ended.
     private static final Set<String> TERMINATED = Set.of("57P01", "08006", "08007");
 
@@ -47,6 +50,8 @@ final class Timeline {
         /// A short pause can cost the leadership, but breaks no connection.
         PAUSES_NODES(Set.of("40001", "57P03", "25006", "08007", "08001")),
         DISTURBS_NODES(RETRIED),
+        /// Only [#DUMP] reads from the standby, so the step explains no other work's errors.
+        DISTURBS_STANDBY(RETRIED),
         /// The time of such a step does not count towards [#WAIT_MAX].
         SWITCHES_SITES(RETRIED);
 
@@ -59,6 +64,9 @@ final class Timeline {
         }
 
         boolean explains(Failure failure) {
+            if (this == DISTURBS_STANDBY && !failure.work().equals(DUMP)) {
+                return false;
+            }
             var mayDemote = this == MOVES_LEADER || this == PAUSES_NODES;
             return states.contains(failure.state())
                     || (mayDemote
