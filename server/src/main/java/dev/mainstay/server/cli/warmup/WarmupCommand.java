@@ -19,6 +19,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -49,9 +50,16 @@ public final class WarmupCommand implements Callable<Integer> {
     public Integer call()
             throws CommandFailure, BadConfig, StartRefused, IOException, InterruptedException {
         Journal.open();
+        Files.createDirectories(folder);
+        var rules =
+                Files.write(
+                        folder.resolve("pg_hba.conf"),
+                        List.of(
+                                "host all postgres 127.0.0.1/32 trust",
+                                "host all all all scram-sha-256"));
         var configs = new ArrayList<NodeConfig>();
         for (int node = 0; node < NODES; node++) {
-            configs.add(config(folder.resolve("n" + node), "n" + node));
+            configs.add(config(folder.resolve("n" + node), "n" + node, rules));
         }
         start(withTls(configs));
         for (var config : configs) {
@@ -65,6 +73,14 @@ public final class WarmupCommand implements Callable<Integer> {
         long calls = new WarmupLoad(endpoints).run(LOAD);
         for (var config : configs) {
             WarmupSql.run(config.listen().host(), config.listen().sqlPort());
+        }
+        var first = configs.getFirst().listen();
+        var application =
+                new WarmupApplication(MemberAddresses.join(first.host(), first.sqlPort()));
+        try {
+            application.run(folder.resolve("archive").toAbsolutePath());
+        } catch (SQLException e) {
+            throw new CommandFailure("the training run's application has failed: " + e);
         }
         return calls > 0 ? 0 : 1;
     }
@@ -114,10 +130,12 @@ public final class WarmupCommand implements Callable<Integer> {
         }
     }
 
-    private static NodeConfig config(Path folder, String name) throws BadConfig, IOException {
+    private static NodeConfig config(Path folder, String name, Path rules)
+            throws BadConfig, IOException {
         var values = new HashMap<String, Object>();
         values.put("node.name", name);
         values.put("disk.reserve", 0);
+        values.put("security.hba_file", rules.toAbsolutePath().toString());
         for (var use : List.of("sql", "grpc", "raft", "http")) {
             values.put("listen." + use + "_port", freePort());
         }

@@ -1,4 +1,5 @@
-/// The build's training run for the class cache: [WarmupCommand], [WarmupLoad], [WarmupSql].
+/// The build's training run for the class cache: [WarmupCommand], [WarmupLoad], [WarmupSql],
+/// [WarmupApplication].
 @NullMarked
 package dev.mainstay.server.cli.warmup;
 
