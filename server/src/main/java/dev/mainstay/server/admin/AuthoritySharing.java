@@ -8,6 +8,7 @@ import dev.mainstay.server.gateway.StandbyAddresses;
 import dev.mainstay.server.security.Audit;
 import dev.mainstay.server.security.AuthorityKeys;
 import dev.mainstay.server.security.Tls;
+import dev.mainstay.support.Deadline;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.Grpc;
@@ -22,6 +23,8 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -51,6 +54,15 @@ public final class AuthoritySharing {
                     .setResponseMarshaller(ProtoUtils.marshaller(BoolValue.getDefaultInstance()))
                     .build();
 
+    /// How long a node is not offered the same keys again. It may have lost them meanwhile.
+    private static final Duration REPEAT = Duration.ofSeconds(10);
+
+    /// @param node a member's id, or the address of a standby node
+    private record Offer(String node, String certificates) {}
+
+    /// The offers that nodes have answered, and when each is due again. Guarded by `isOffering`.
+    private final Map<Offer, Deadline> answered = new HashMap<>();
+
     private final AuthorityKeys keys;
     private final Tls tls;
     private final AtomicBoolean isOffering = new AtomicBoolean();
@@ -69,18 +81,29 @@ public final class AuthoritySharing {
             return;
         }
         try {
+            answered.values().removeIf(Deadline::hasPassed);
+            var certificates = keys.certificates();
             for (var member : gateway.membership().members()) {
                 if (!member.id().equals(gateway.status().self())
                         && !sparesLeader(gateway, member)) {
-                    offer(member.id().name(), channels.apply(member.grpcAddress()));
+                    offer(
+                            new Offer(member.id().toString(), certificates),
+                            member.id().name(),
+                            channels.apply(member.grpcAddress()));
                 }
             }
             if (gateway.status().isLeader()) {
                 // A standby must be able to admit new hosts once it is promoted.
                 new StandbyAddresses(gateway.clusterId())
                         .in(gateway.store())
-                        .forEach(address -> offer(address, channels.apply(address)));
+                        .forEach(address ->
+                                offer(
+                                        new Offer(address, certificates),
+                                        address,
+                                        channels.apply(address)));
             }
+        } catch (IOException e) {
+            LOG.debug("the authority is offered later: {}", e.getMessage());
         } finally {
             isOffering.set(false);
         }
@@ -98,12 +121,16 @@ public final class AuthoritySharing {
                                 && member.id().equals(status.leader()));
     }
 
-    private void offer(String node, Channel channel) {
+    private void offer(Offer offer, String node, Channel channel) {
+        if (answered.containsKey(offer)) {
+            return;
+        }
         try {
-            if (send(channel, Map.of(AuthorityKeys.CERTIFICATES, keys.certificates()))) {
+            if (send(channel, Map.of(AuthorityKeys.CERTIFICATES, offer.certificates))) {
                 var _ = send(channel, keys.read());
                 Audit.change(null, "this node's folder", "ShareAuthority " + node);
             }
+            answered.put(offer, Deadline.in(REPEAT));
         } catch (IOException | StatusRuntimeException e) {
             // The member is down.
             LOG.debug("{} is offered the authority later: {}", node, e.getMessage());

@@ -15,6 +15,10 @@ interface ArchiveTask {
     /// @param monitor must hear of all progress, and throws when the node stops
     void step(ArchiveSettings settings, TransferMonitor monitor) throws IOException;
 
+    /// Returns whether this node's role gives the task no urgent work, so that its steps can be
+    /// further apart.
+    boolean isIdle();
+
     /// Releases the connection to the archive.
     void disconnect();
 

@@ -14,6 +14,7 @@ import org.slf4j.LoggerFactory;
 final class ArchiveThread {
     private static final Logger LOG = LoggerFactory.getLogger(ArchiveThread.class);
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long LONG_PAUSE_NANOS = 5 * PAUSE_NANOS;
     private static final Duration STOP_WAIT = Duration.ofSeconds(1);
 
     private final ArchiveTask task;
@@ -44,9 +45,9 @@ final class ArchiveThread {
             } catch (IOException | RuntimeException e) {
                 // The task reports the archive's failures. This one is the cluster's own.
                 LOG.debug("the archiver tries again", e);
-                LockSupport.parkNanos(5 * PAUSE_NANOS);
+                LockSupport.parkNanos(LONG_PAUSE_NANOS);
             }
-            LockSupport.parkNanos(PAUSE_NANOS);
+            LockSupport.parkNanos(task.isIdle() ? LONG_PAUSE_NANOS : PAUSE_NANOS);
         }
         task.disconnect();
     }

@@ -281,6 +281,11 @@ final class LeaderArchiver implements ArchiveTask {
     }
 
     @Override
+    public boolean isIdle() {
+        return term == 0;
+    }
+
+    @Override
     public void disconnect() {
         if (connection != null) {
             connection.timeline.files().close();

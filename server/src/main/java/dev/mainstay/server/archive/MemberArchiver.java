@@ -232,5 +232,10 @@ final class MemberArchiver implements ArchiveTask {
     }
 
     @Override
+    public boolean isIdle() {
+        return gateway.isReadOnly();
+    }
+
+    @Override
     public void disconnect() {}
 }

@@ -149,5 +149,10 @@ final class ScheduledVerifier implements ArchiveTask {
     }
 
     @Override
+    public boolean isIdle() {
+        return true;
+    }
+
+    @Override
     public void disconnect() {}
 }

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -22,6 +23,10 @@ final class SiteTarget {
 
     private static final Duration ROLE_WAIT = Duration.ofSeconds(90);
     private static final Duration POLL = Duration.ofMillis(250);
+    private static final Duration POLL_MAX = Duration.ofSeconds(1);
+
+    /// A pause is this many times as long as the round of questions before it.
+    private static final int PAUSE_PER_ROUND = 4;
 
     @Option(
             names = "--dir",
@@ -105,7 +110,9 @@ final class SiteTarget {
         var nodes = nodes();
         // A node that has answered and is silent now is restarting in its new role.
         var awaited = new HashSet<Connector>();
-        for (var deadline = Deadline.in(timeout); true; Thread.sleep(POLL)) {
+        var deadline = Deadline.in(timeout);
+        while (true) {
+            long began = System.nanoTime();
             Map<String, String> reached = null;
             for (var node : nodes) {
                 var status = statusOrNone(node);
@@ -122,6 +129,9 @@ final class SiteTarget {
             if ((reached != null && awaited.isEmpty()) || deadline.hasPassed()) {
                 return reached;
             }
+            // Each question needs a TLS handshake, which slows a busy node's restart down.
+            long pause = PAUSE_PER_ROUND * (System.nanoTime() - began);
+            TimeUnit.NANOSECONDS.sleep(Math.clamp(pause, POLL.toNanos(), POLL_MAX.toNanos()));
         }
     }
 

@@ -75,6 +75,9 @@ public final class ConditionMonitor implements MemberConditions, AutoCloseable {
     private volatile Survey survey = new Survey(List.of(), Map.of());
     private volatile Assessment assessment = Assessment.NONE;
 
+    /// Each tick of the timer and each routed transaction asks for this.
+    private volatile boolean isSelfSlow;
+
     /// Volatile: set by the thread that starts the node.
     private volatile BooleanSupplier isWarmingUp = () -> true;
 
@@ -106,6 +109,7 @@ public final class ConditionMonitor implements MemberConditions, AutoCloseable {
         survey =
                 new Survey(membership.voters().stream().map(Member::id).toList(), reports())
                         .remembering(survey, assessment.impaired(), ages);
+        isSelfSlow = isSlowInSurvey(local.id);
         publish(Assessment.of(survey, ages));
         var due = handovers.check(survey, ages, elapsed);
         if (due != null && isHandingOver.compareAndSet(false, true)) {
@@ -123,9 +127,15 @@ public final class ConditionMonitor implements MemberConditions, AutoCloseable {
         for (var member : members) {
             if (!isClosed && !member.id().equals(local.id)) {
                 watches.computeIfAbsent(
-                        member, _ -> new MemberWatch(member, probes, () -> needsPortsOf(member)));
+                        member,
+                        _ -> new MemberWatch(member, probes, period(), () -> needsPortsOf(member)));
             }
         }
+    }
+
+    /// The nodes of a standby cluster have no leadership to hand over, so they can ask less often.
+    private Duration period() {
+        return MemberWatch.PERIOD.multipliedBy(local.gateway.isStandbyCluster() ? 2 : 1);
     }
 
     private boolean needsPortsOf(Member member) {
@@ -257,6 +267,10 @@ public final class ConditionMonitor implements MemberConditions, AutoCloseable {
 
     @Override
     public boolean isSlow(MemberId member) {
+        return member.equals(local.id) ? isSelfSlow : isSlowInSurvey(member);
+    }
+
+    private boolean isSlowInSurvey(MemberId member) {
         // A somewhat slow network makes a bad leader, but a follower can work with it.
         return survey.noticeableDelay(member)
                 .filter(delay -> delay != Delay.NETWORK)
@@ -277,6 +291,15 @@ public final class ConditionMonitor implements MemberConditions, AutoCloseable {
     @Override
     public boolean isSilent(MemberId member) {
         return measured.getServing() && !survey.reports().containsKey(member);
+    }
+
+    @Override
+    public boolean isServing(MemberId member) {
+        // The survey would be out of date right after a pause of this process.
+        return watches.entrySet().stream()
+                .filter(watch -> watch.getKey().id().equals(member))
+                .map(watch -> watch.getValue().report())
+                .anyMatch(report -> report != null && report.getServing());
     }
 
     @Override

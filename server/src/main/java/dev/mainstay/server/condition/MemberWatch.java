@@ -24,7 +24,7 @@ final class MemberWatch implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(MemberWatch.class);
 
-    private static final Duration PERIOD = Duration.ofMillis(400);
+    static final Duration PERIOD = Duration.ofMillis(400);
 
     /// Only frequent polls show within seconds that a few percent of the packets are lost.
     private static final Duration SHORT_PERIOD = Duration.ofMillis(40);
@@ -79,13 +79,14 @@ final class MemberWatch implements AutoCloseable {
     /// Polling thread only.
     private Deadline reconnectDue = Deadline.in(RECONNECT_TIME);
 
+    /// @param period the usual time between two polls
     /// @param triesPorts whether this node needs connections to the member, as voters do
-    MemberWatch(Member member, Probes probes, BooleanSupplier triesPorts) {
+    MemberWatch(Member member, Probes probes, Duration period, BooleanSupplier triesPorts) {
         this.member = member;
         this.probes = probes;
-        start(this::poll, () -> pollsOften && !isPollFailing ? SHORT_PERIOD : PERIOD);
+        start(this::poll, () -> pollsOften && !isPollFailing ? SHORT_PERIOD : period);
         for (var port : List.of(Port.GRPC, Port.RAFT, Port.SQL)) {
-            start(new PortCheck(port, triesPorts), () -> PERIOD);
+            start(new PortCheck(port, triesPorts), () -> period);
         }
     }
 

@@ -301,7 +301,11 @@ public final class PulledLog implements ReplicatedLog {
         }
         var id = heard.state().id();
         var address =
-                following.site().with(heard.state().primary()).find(id).map(Member::sqlAddress);
+                following
+                        .site()
+                        .find(id)
+                        .or(() -> heard.state().primary().find(id))
+                        .map(Member::sqlAddress);
         var name =
                 heard.from().candidate().isOutside() && heard.from().probe() != null
                         ? "primary/" + id.name()

@@ -27,6 +27,12 @@ public interface MemberConditions {
         return false;
     }
 
+    /// Returns whether `member` has reported in the last two seconds that it serves clients. A
+    /// member of release 0.4 reports nothing.
+    default boolean isServing(MemberId member) {
+        return false;
+    }
+
     /// Returns whether `member` is alive, but a call to it waits long for a processor there or
     /// here.
     default boolean isBusy(MemberId member) {

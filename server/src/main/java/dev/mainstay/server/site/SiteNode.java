@@ -47,6 +47,8 @@ public final class SiteNode {
     /// Null on a Raft member.
     final @Nullable PulledLog pulled;
 
+    final StandbyRotation rotation = new StandbyRotation(System::nanoTime);
+
     private final Function<String, Channel> channels;
     private final Runnable restart;
 

@@ -1,5 +1,6 @@
 package dev.mainstay.server.site;
 
+import com.google.common.collect.Maps;
 import dev.mainstay.server.follow.Following;
 import dev.mainstay.server.follow.Probe;
 import dev.mainstay.server.gateway.GroupGateway;
@@ -19,9 +20,9 @@ import org.slf4j.LoggerFactory;
 /// is a leader.
 ///
 /// - A standby node that has applied its site's promotion becomes a member of the new group.
-/// - A primary asks its standbys. If one has a higher epoch, the primary fences itself. If that
-///   epoch began under the primary's own fence, nothing was lost, and the primary becomes a
-///   standby.
+/// - A primary asks its standbys ([StandbyRotation]). If one has a higher epoch, the primary fences
+///   itself. If that epoch began under the primary's own fence, nothing was lost, and the primary
+///   becomes a standby.
 /// - A member without a leader asks its fellow members, because it may have missed such a change.
 ///
 /// The node acts only on answers to its own calls, which go to addresses in its replicated state.
@@ -41,6 +42,7 @@ public final class SiteWatch {
     private final GroupGateway gateway;
     private final Fencing fencing;
     private final SettingCache<List<String>> standbys;
+    private final SettingCache<Epochs> epochs;
     private long askedNanos = System.nanoTime();
     private long ledNanos = askedNanos;
 
@@ -55,6 +57,7 @@ public final class SiteWatch {
         gateway = node.gateway;
         fencing = new Fencing(node);
         standbys = new SettingCache<>(gateway::store, _ -> node.standbys());
+        epochs = new SettingCache<>(gateway::store, Epochs::of);
         flushedStandbys = standbys.get();
     }
 
@@ -129,25 +132,26 @@ public final class SiteWatch {
 
     private void joinPromotion() throws IOException, InterruptedException {
         var own = node.probeSelf();
-        var epochs = own.state().epochs();
+        var promoted = own.state().epochs();
         var deadline = Deadline.in(HAND_OVER);
         while (!deadline.hasPassed()
                 && node.probe(SiteNode.addresses(own.founders())).values().stream()
                         .anyMatch(other ->
                                 other.isStandby()
-                                        && !other.state().epochs().hasTimelineOf(epochs))) {
+                                        && !other.state().epochs().hasTimelineOf(promoted))) {
             Thread.sleep(POLL_MILLIS);
         }
         // A voter's state must fit the group's first configuration. A later copy may lack changes
         // of it.
         boolean isAtStart =
-                own.position().index() == epochs.promotions().getLast().fork().index().value() + 1;
+                own.position().index()
+                        == promoted.promotions().getLast().fork().index().value() + 1;
         node.change(
                 RoleChange.promoted(
                         node.cluster,
                         node.self,
                         own.founders(),
-                        epochs,
+                        promoted,
                         isAtStart || own.founders().isReplica(node.self)));
     }
 
@@ -173,12 +177,22 @@ public final class SiteWatch {
         if (standbys.get().isEmpty()) {
             return null;
         }
-        var answers = node.probe(standbys.get());
-        var own = Epochs.of(gateway.store());
+        var asked = gateway.isFenced() ? standbys.get() : node.rotation.due(standbys.get());
+        var answers = node.probe(asked);
+        var own = epochs.get();
+        node.rotation.note(
+                asked, Maps.filterValues(answers, other -> isStreaming(other, own)).keySet());
         return answers.values().stream()
                 .filter(other -> supersedes(other, own))
                 .findFirst()
                 .orElse(null);
+    }
+
+    private static boolean isStreaming(Probe other, Epochs own) {
+        return other.isStandby()
+                && other.state().isLive()
+                && !other.isPaused()
+                && other.state().epochs().hasTimelineOf(own);
     }
 
     private void checkStandbys() throws IOException, InterruptedException {
@@ -231,15 +245,15 @@ public final class SiteWatch {
             }
             // This node has slept through a switch and the switch back, or its own promotion lost.
             for (var id : List.of(asStandby, SiteIds.promoted(node.self, own.timelineId()))) {
-                var epochs = fellow.state().epochs();
+                var history = fellow.state().epochs();
                 if (theirs == null
                         && fellow.state().isLive()
-                        && !epochs.hasTimelineOf(own)
+                        && !history.hasTimelineOf(own)
                         && fellow.founders().find(id).isPresent()) {
                     node.images().saveDiverged();
                     node.change(
                             RoleChange.promoted(
-                                    node.cluster, id, fellow.founders(), epochs, false));
+                                    node.cluster, id, fellow.founders(), history, false));
                     return;
                 }
             }

@@ -4,6 +4,7 @@ import dev.mainstay.consensus.CannotStartException;
 import dev.mainstay.consensus.DurableFiles;
 import dev.mainstay.consensus.LogOperationException;
 import dev.mainstay.consensus.Member;
+import dev.mainstay.consensus.Membership;
 import dev.mainstay.server.admin.TextCalls;
 import dev.mainstay.server.gateway.Readiness;
 import dev.mainstay.server.site.SuccessorNotice.Question;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -170,20 +172,12 @@ public final class SuccessorWatch {
             return;
         }
         var current = Deadline.in(CURRENT);
-        var known = new ArrayList<>(SiteNode.addresses(members.without(node.self::equals)));
-        known.addAll(search.standbys());
-        // These calls use the open connections, so a healthy cluster asks for no notice.
-        var fellows = node.probe(known);
-        fellows.values()
-                .removeIf(
-                        probe -> !probe.isStandby() && members.find(probe.state().id()).isEmpty());
+        var fellows = fellows(members);
         var ignored = new ConcurrentSkipListSet<String>();
         var successor =
                 find(
-                        () ->
-                                search.start(fellows.keySet(), claim -> counts(claim, ignored))
-                                        .join(),
-                        otherVoters().stream().filter(fellows::containsKey).toList(),
+                        () -> search.start(fellows, claim -> counts(claim, ignored)).join(),
+                        otherVoters().stream().filter(fellows::contains).toList(),
                         VOTER_WAIT);
         if (successor != null) {
             // An orderly stop would let the node acknowledge further writes.
@@ -193,6 +187,28 @@ public final class SuccessorWatch {
         var found = List.copyOf(ignored);
         found.stream().filter(text -> !problems.contains(text)).forEach(LOG::warn);
         problems = found;
+    }
+
+    /// Returns the addresses at which members and standbys of this cluster answer. The node has
+    /// just heard from most of them, and asks the others on its open connections. So a healthy
+    /// cluster asks for no notice.
+    private Set<String> fellows(Membership members) {
+        var fellows = new HashSet<String>();
+        var unheard = new ArrayList<String>();
+        for (var member : members.without(node.self::equals).members()) {
+            boolean isHeard = node.gateway.conditions().isServing(member.id());
+            (isHeard ? fellows : unheard).add(member.grpcAddress());
+        }
+        for (var address : search.standbys()) {
+            (node.rotation.isStreaming(address) ? fellows : unheard).add(address);
+        }
+        node.probe(unheard)
+                .forEach((address, probe) -> {
+                    if (probe.isStandby() || members.find(probe.state().id()).isPresent()) {
+                        fellows.add(address);
+                    }
+                });
+        return fellows;
     }
 
     /// Returns the address of a successor that none of `voters` spares; null if there is none.

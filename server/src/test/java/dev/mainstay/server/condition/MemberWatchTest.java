@@ -78,7 +78,7 @@ class MemberWatchTest {
 
     @Test
     void aSilentConnection_isReplaced() throws Exception {
-        try (var watch = new MemberWatch(MEMBER, new Network(), () -> false)) {
+        try (var watch = new MemberWatch(MEMBER, new Network(), MemberWatch.PERIOD, () -> false)) {
             Await.until("a report", () -> watch.report() != null);
         }
     }
@@ -93,7 +93,7 @@ class MemberWatchTest {
                         return answer.join();
                     }
                 };
-        try (var watch = new MemberWatch(MEMBER, network, () -> true)) {
+        try (var watch = new MemberWatch(MEMBER, network, MemberWatch.PERIOD, () -> true)) {
             Await.until("a late poll", () -> !watch.failedConnections(false).isEmpty());
 
             assertThat(watch.failedConnections(true)).isEmpty();
@@ -106,7 +106,7 @@ class MemberWatchTest {
     @Test
     void withoutGrpc_theReportComesOverTheRaftPort() throws Exception {
         var network = new Network(Port.GRPC, Port.SQL);
-        try (var watch = new MemberWatch(MEMBER, network, () -> true)) {
+        try (var watch = new MemberWatch(MEMBER, network, MemberWatch.PERIOD, () -> true)) {
             Await.until("a report", () -> network.isReplaced && watch.report() != null);
 
             assertThat(watch.failedConnections(false))
