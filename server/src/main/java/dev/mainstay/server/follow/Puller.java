@@ -38,7 +38,9 @@ final class Puller {
     /// shorter.
     private static final long ELECTION_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    private static final Duration REPORT_INTERVAL = Duration.ofMillis(100);
+    /// The upstream shows the reported position in `pg_stat_replication`. No commit waits for it.
+    private static final Duration REPORT_INTERVAL = EntrySender.HEARTBEAT;
+
     private static final long POLL_MILLIS = 100;
     private static final long ARCHIVE_POLL_MILLIS = 1_000;
     private static final int ARCHIVE_BYTES = 1 << 20;
