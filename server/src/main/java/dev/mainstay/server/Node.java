@@ -395,6 +395,11 @@ public final class Node implements AutoCloseable {
         return gateway;
     }
 
+    @VisibleForTesting
+    Archiver archiver() {
+        return archiver;
+    }
+
     /// Reloads the TLS files, and closes connections whose client certificate is no longer trusted.
     private void recheckCertificates() {
         if (tls != null) {

@@ -15,17 +15,20 @@ import dev.mainstay.server.archive.store.TransferMonitor;
 import dev.mainstay.server.cli.remote.MemberAddresses;
 import dev.mainstay.server.restore.ClusterSeeding;
 import dev.mainstay.support.Await;
+import dev.mainstay.support.Deadline;
 import dev.mainstay.support.S3Server;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
@@ -430,6 +433,40 @@ class ArchivingTest implements RecoveryProgress {
         } catch (UncheckedIOException _) {
             // A file was purged during the walk.
             return 0;
+        }
+    }
+
+    /// The test does not stop the node, because its successor would archive the commits too.
+    @Test
+    void aLeaderThatStopsRightAfterItsElection_archivesTheNewestCommits() throws Exception {
+        var slow = "ha.election_timeout = 3s";
+        var nodes = List.of(configure("n0", slow), configure("n1", slow), configure("n2", slow));
+        found(breakableArchive(), nodes.toArray(InProcessNode[]::new));
+        var timeline = timeline(nodes.getFirst());
+        nodes.getFirst().sql("alter system set archive_timeout = '1h'");
+
+        for (var next : nodes) {
+            var node = Objects.requireNonNull(running.get(next));
+            var other = nodes.get((nodes.indexOf(next) + 1) % nodes.size());
+            retry(other, "select ha.switchover('%s')".formatted(other.config().name()));
+            awaitArchived(other);
+            other.sql("insert into t values (1)");
+            var gateway = Objects.requireNonNull(running.get(other)).gateway();
+            long committed = gateway.store().position().index();
+
+            var switchover = "select ha.switchover('%s')".formatted(next.config().name());
+            try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+                var switched = threads.submit(() -> other.sql(switchover));
+                var _ =
+                        Deadline.in(Duration.ofMinutes(1))
+                                .await(
+                                        Duration.ofMillis(1),
+                                        () -> node.gateway().status().isLeader());
+                node.archiver().flush();
+
+                assertThat(timeline.list().lastIndex()).isGreaterThanOrEqualTo(committed);
+                assertThat(switched.get()).isEqualTo(next.config().name());
+            }
         }
     }
 

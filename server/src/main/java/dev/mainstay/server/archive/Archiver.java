@@ -9,6 +9,7 @@ import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.group.ArchiveFork;
 import dev.mainstay.sql.service.ArchiveService;
+import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -37,6 +38,8 @@ public final class Archiver implements AutoCloseable {
 
     /// How long a node that stops waits for its last segment.
     private static final Duration FLUSH_WAIT = Duration.ofSeconds(3);
+
+    private static final Duration READY_WAIT = Duration.ofSeconds(2);
 
     private final Gateway gateway;
     private final ReplicatedLog log;
@@ -203,10 +206,15 @@ public final class Archiver implements AutoCloseable {
     /// the whole cluster may be stopping. Waits a few seconds at most.
     public void flush() throws InterruptedException {
         var running = workers;
-        if (running != null
-                && log.leadingTerm() != 0
-                && state.status().isOpen()
-                && !running.leader.flush(FLUSH_WAIT)) {
+        if (running == null || !log.status().isLeader() || !state.status().isOpen()) {
+            return;
+        }
+        // A leader that was just elected does not know yet what is committed.
+        boolean isReady =
+                Deadline.in(READY_WAIT).await(Duration.ofMillis(10), () -> log.leadingTerm() != 0);
+        if (!isReady
+                || !running.leader.flush(
+                        FLUSH_WAIT, () -> running.threads.forEach(ArchiveThread::wake))) {
             LOG.warn("stops before the newest commits are archived");
         }
     }

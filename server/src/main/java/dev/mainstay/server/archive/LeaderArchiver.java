@@ -69,9 +69,12 @@ final class LeaderArchiver implements ArchiveTask {
     }
 
     /// Has the task archive what is committed, and returns whether it did so in time. Any thread.
-    boolean flush(Duration timeout) throws InterruptedException {
+    ///
+    /// @param wake ends the pause of the task's thread
+    boolean flush(Duration timeout, Runnable wake) throws InterruptedException {
         var request = new CompletableFuture<Boolean>();
         flushRequest.set(request);
+        wake.run();
         try {
             return request.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException | TimeoutException _) {

@@ -16,7 +16,8 @@ import java.util.function.LongSupplier;
 /// node has stopped streaming, the next round asks all nodes.
 final class StandbyRotation {
 
-    /// Rounds are half a second apart, so every node is asked at least every two seconds.
+    /// While all nodes answer, rounds are half a second apart, and each node is asked at least
+    /// every two seconds.
     private static final Duration VALIDITY = Duration.ofMillis(1_400);
 
     private final LongSupplier nanoTime;
