@@ -28,6 +28,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -81,6 +83,11 @@ public final class SiteNode {
     /// Returns the answers of the nodes at these addresses that belong to this node's database.
     Map<String, Probe> probe(Collection<String> addresses) {
         return Probe.askAll(addresses, channels, cluster);
+    }
+
+    /// Like [#probe], for one node and in the background.
+    CompletableFuture<Optional<Probe>> startProbe(String address) {
+        return Probe.start(channels.apply(address), Probe.Request.of(cluster));
     }
 
     /// Like [#probe], for decisions that depend on who is silent.

@@ -41,6 +41,7 @@ public final class SiteWatch {
     private final SiteNode node;
     private final GroupGateway gateway;
     private final Fencing fencing;
+    private final StandbyProbes probes;
     private final SettingCache<List<String>> standbys;
     private final SettingCache<Epochs> epochs;
     private long askedNanos = System.nanoTime();
@@ -56,6 +57,7 @@ public final class SiteWatch {
         this.node = node;
         gateway = node.gateway;
         fencing = new Fencing(node);
+        probes = new StandbyProbes(node::startProbe);
         standbys = new SettingCache<>(gateway::store, _ -> node.standbys());
         epochs = new SettingCache<>(gateway::store, Epochs::of);
         flushedStandbys = standbys.get();
@@ -92,7 +94,7 @@ public final class SiteWatch {
     public void checkAtStart() {
         if (!gateway.isStandbyCluster()
                 && gateway.fence().stored().id() == 0
-                && successor() != null) {
+                && successor(true) != null) {
             gateway.fence().setSuperseded(true);
         }
     }
@@ -173,12 +175,17 @@ public final class SiteWatch {
         }
     }
 
-    private @Nullable Probe successor() {
-        if (standbys.get().isEmpty()) {
-            return null;
+    /// @param waitsForAll whether this node takes no writes, and so can wait for silent nodes
+    private @Nullable Probe successor(boolean waitsForAll) {
+        if (waitsForAll) {
+            probes.abandon();
         }
-        var asked = gateway.isFenced() ? standbys.get() : node.rotation.due(standbys.get());
-        var answers = node.probe(asked);
+        var named = standbys.get();
+        var asked = waitsForAll ? named : node.rotation.due(named);
+        var answers =
+                waitsForAll
+                        ? node.probe(asked)
+                        : Maps.filterKeys(probes.round(asked), named::contains);
         var own = epochs.get();
         node.rotation.note(
                 asked, Maps.filterValues(answers, other -> isStreaming(other, own)).keySet());
@@ -196,7 +203,7 @@ public final class SiteWatch {
     }
 
     private void checkStandbys() throws IOException, InterruptedException {
-        var successor = successor();
+        var successor = successor(gateway.isFenced());
         var fence = gateway.fence().stored();
         if (successor == null) {
             if (gateway.fence().isSuperseded()) {
@@ -204,7 +211,7 @@ public final class SiteWatch {
             }
             return;
         }
-        var next = successor.state().epochs().after(Epochs.of(gateway.store()));
+        var next = successor.state().epochs().after(epochs.get());
         if (next != null && fence.id() != 0 && next.fence() == fence.id()) {
             assert gateway.store().position().lsn() <= successor.position().lsn()
                     : "the state has changed under its fence: "
@@ -231,7 +238,7 @@ public final class SiteWatch {
     }
 
     private void checkFellows() throws IOException {
-        var own = Epochs.of(gateway.store());
+        var own = epochs.get();
         var asStandby = SiteIds.demoted(node.self);
         for (var fellow :
                 node.probe(SiteNode.addresses(gateway.membership().without(node.self::equals)))

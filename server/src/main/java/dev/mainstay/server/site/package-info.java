@@ -5,7 +5,8 @@
 ///   [ArchiveTakeover] add the steps of a planned switch, and those of a standby that follows an
 ///   archive.
 /// - On a primary: [Fencing], and [SiteWatch] and [EpochWatch], which find a higher epoch at a
-///   standby or in the archive. [CopyWatch] reports a standby or replica that is down.
+///   standby or in the archive. [StandbyRotation] and [StandbyProbes] ask the standbys. [CopyWatch]
+///   reports a standby or replica that is down.
 /// - On every node: [SuccessorWatch] stops the node once a restore or a recovery has replaced its
 ///   cluster. [SuccessorSearch] asks for a [SuccessorNotice], the [ClusterSecret] proves the
 ///   notice, and [SparedCopies] tells a trial from a replacement.
