@@ -137,6 +137,36 @@ class RepeatedReadsTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    t | truncate t                                    | ! 40001
+                    t | drop table t cascade; create table t (a int)  | ! 40001
+                    v | truncate t                                    | ! 40001
+                    p | truncate p1                                   | ! 40001
+                    p | drop table p1                                 | ! 40001
+                    t | delete from t where a = 1                     | 2
+                    t | create index on t (a); alter table t add c int | 3
+                    t | truncate p                                    | 3
+                    """)
+    void readCommitted_doesNotSeeWhatItsLockShouldHaveKeptOut(
+            String table, String change, String answer) {
+        reader.ask("begin; lock " + table + " in access share mode");
+        change(change);
+
+        assertThat(reader.ask("select sum(a) from " + table)).startsWith(answer);
+    }
+
+    @Test
+    void readCommitted_seesTheTruncateOfATableThatItHasNotLocked() {
+        reader.ask("begin; lock p in access share mode; table t");
+        change("truncate t");
+
+        assertThat(reader.ask("select count(*) from t")).startsWith("0");
+    }
+
     @Test
     void aChildThatWasNotRead_mayBeDropped() {
         change("create table child () inherits (t)");

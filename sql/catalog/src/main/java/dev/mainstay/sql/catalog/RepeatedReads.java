@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 /// Here a transaction may have lost that lock, or never have taken it. Most DDL does no harm then,
 /// because [NewestCatalog] keeps the snapshot's rows. But a table that another has replaced by a
 /// rename would be empty, and a dropped partition would be missing.
+///
+/// READ COMMITTED expects other rows in each statement. It is checked only after a LOCK TABLE on a
+/// standby, which cannot keep DDL out as the user has asked.
 public final class RepeatedReads {
     final Transaction transaction;
 
@@ -47,15 +50,24 @@ public final class RepeatedReads {
         this.isOwn = isOwn;
     }
 
-    /// Records that a statement reads a relation, or that LOCK TABLE names it. Throws 40001 if an
-    /// earlier read would not repeat.
+    /// Records that a statement reads a relation. Throws 40001 if an earlier read would not repeat.
     public void check(int oid, CatalogView now) {
+        check(oid, now, transaction.isolation() != Isolation.READ_COMMITTED);
+    }
+
+    /// Like [#check], for a relation that LOCK TABLE names.
+    public void checkLock(int oid, CatalogView now) {
+        boolean isUnlocked = !transaction.tables().locksReads();
+        check(oid, now, isUnlocked || transaction.isolation() != Isolation.READ_COMMITTED);
+    }
+
+    /// @param mustRepeat whether later statements are compared with this one
+    private void check(int oid, CatalogView now, boolean mustRepeat) {
         if (now.pastRevision() != 0) {
             return;
         }
         transaction.tablesRead().noteRead();
-        var relation =
-                transaction.isolation() == Isolation.READ_COMMITTED ? null : now.relation(oid);
+        var relation = mustRepeat || !earlier.isEmpty() ? now.relation(oid) : null;
         if (relation == null) {
             return;
         }
@@ -71,7 +83,7 @@ public final class RepeatedReads {
                 isListed |= checkTree(relation, reads, now);
             }
         }
-        if (!isListed && !isOwn.test(relation.key())) {
+        if (mustRepeat && !isListed && !isOwn.test(relation.key())) {
             if (earlier.isEmpty() || earlier.getLast().catalog.epoch() != now.epoch()) {
                 earlier.add(new Reads(now, new HashSet<>(), false));
             }

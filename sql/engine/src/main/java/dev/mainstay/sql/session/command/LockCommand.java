@@ -124,7 +124,7 @@ final class LockCommand {
             acquire(relation, statement);
         }
         var work = context.work();
-        work.catalog().repeatedReads(work.transaction()).check(relation.oid(), context.view());
+        work.catalog().repeatedReads(work.transaction()).checkLock(relation.oid(), context.view());
     }
 
     private void acquire(Relation relation, LockStmt statement) {
