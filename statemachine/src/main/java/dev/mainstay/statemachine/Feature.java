@@ -25,6 +25,9 @@ public enum Feature {
     /// Two requests of the lock stream. Without them, a follower's commit keeps its rows.
     ROUTED_EARLY_RELEASE(5, "early lock release on a follower"),
 
+    /// Release 0.4 would take a base backup's file of a later generation for damaged.
+    ARCHIVE_GENERATIONS(5, "a new generation of names in the archive"),
+
     /// Release 0.4 would postpone all but the first of these commands.
     SHARED_INTENT_ENTRIES(IntentSchedule.SHARING_FORMAT, "several large transactions in one entry");
 

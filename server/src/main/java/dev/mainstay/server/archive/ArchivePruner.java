@@ -29,6 +29,10 @@ import org.slf4j.LoggerFactory;
 /// A request that has timed out, or that a deposed leader has made, may still be on its way into
 /// the log. The pruner invalidates such requests between its listing and its first deletion.
 ///
+/// A deletion may also reach the archive late, even after a new leader's base backup. So the pruner
+/// raises the generation before it deletes files of base backups, and [BackupUpload] never uses
+/// their names again.
+///
 /// The newest whole base backup from before the retention period stays, with everything after it.
 /// Base backups are deleted first, so that an interrupted run leaves none that lacks its files or
 /// log.
@@ -47,6 +51,9 @@ final class ArchivePruner {
 
     private final Deque<String> oldFiles = new ArrayDeque<>();
     private Deadline due = Deadline.now();
+
+    /// Whether the generation has not been raised since the listing.
+    private boolean needsGeneration;
 
     ArchivePruner(ArchiveState state) {
         this.state = state;
@@ -94,6 +101,7 @@ final class ArchivePruner {
                 obsolete.clear();
                 runSoon();
             }
+            needsGeneration = true;
             timeline.files().deleteUnfinished(timeline.name());
         }
         var sliceEnd = Deadline.in(SLICE);
@@ -101,6 +109,12 @@ final class ArchivePruner {
             state.proveLeadership(term);
         }
         while (!obsolete.isEmpty() && !sliceEnd.hasPassed()) {
+            if (needsGeneration && obsolete.element().startsWith(BackupManifest.CONTENTS + "/")) {
+                // The obsolete manifests are gone by now, so no later leader finds a name in them.
+                state.raiseGeneration();
+                state.proveLeadership(term);
+                needsGeneration = false;
+            }
             state.requireTerm(term);
             timeline.delete(obsolete.remove());
             monitor.transferred(0);

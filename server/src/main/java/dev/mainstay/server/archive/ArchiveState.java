@@ -3,6 +3,7 @@ package dev.mainstay.server.archive;
 import com.google.gson.Gson;
 import dev.mainstay.consensus.CommittedEntry;
 import dev.mainstay.consensus.MemberId;
+import dev.mainstay.server.gateway.FormatGate;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Outcome;
 import dev.mainstay.server.gateway.Readiness;
@@ -11,6 +12,7 @@ import dev.mainstay.server.group.ArchivePrimary;
 import dev.mainstay.server.group.EpochSettings;
 import dev.mainstay.server.group.Epochs;
 import dev.mainstay.server.group.SettingCache;
+import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.command.Command.PutSetting;
 import dev.mainstay.statemachine.command.CommandCodec;
 import dev.mainstay.statemachine.command.Verdict;
@@ -39,6 +41,9 @@ final class ArchiveState {
 
     /// Is not part of the status, because a leader of version 0.3 would drop it from there.
     private static final String VERIFICATION = "archive.verification";
+
+    /// Counts the prunings that have deleted files of base backups.
+    private static final String GENERATION = "archive.generation";
 
     /// Holds the LSN up to which `pg_switch_wal` wants the log archived.
     private static final String SWITCH = "archive.switch";
@@ -87,6 +92,7 @@ final class ArchiveState {
                                 CommandCodec.decode(command) instanceof PutSetting put
                                         && (put.name().equals(STATUS)
                                                 || put.name().equals(VERIFICATION)
+                                                || put.name().equals(GENERATION)
                                                 || put.name().startsWith(REPORT)));
     }
 
@@ -135,6 +141,27 @@ final class ArchiveState {
         var renumbered = last.withRequest(gateway.store().position().index());
         update(term, status -> status.backup().equals(last) ? status.with(renumbered) : status);
         return status().backup().equals(renumbered);
+    }
+
+    /// Returns the generation in which base backups name the files that they upload.
+    long generation() {
+        return parseGeneration(read(GENERATION));
+    }
+
+    /// Makes later base backups upload their files under names that the archive has never had. Does
+    /// nothing until an upgrade from release 0.4 is finished.
+    void raiseGeneration() throws IOException {
+        if (new FormatGate(gateway).allows(Feature.ARCHIVE_GENERATIONS)) {
+            var stored = read(GENERATION);
+            write(
+                    GENERATION,
+                    Long.toString(parseGeneration(stored) + 1),
+                    stored == null ? new byte[0] : stored);
+        }
+    }
+
+    private static long parseGeneration(byte @Nullable [] stored) {
+        return stored == null ? 0 : Long.parseLong(text(stored));
     }
 
     /// Returns a member's report about a timeline, which is blank if it has made none.

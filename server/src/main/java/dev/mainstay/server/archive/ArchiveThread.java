@@ -64,15 +64,10 @@ final class ArchiveThread {
         return Duration.ofNanos(System.nanoTime() - activeNanos);
     }
 
-    /// Ends the pause before the next step.
-    void wake() {
-        LockSupport.unpark(thread);
-    }
-
     /// Stops the thread without an interrupt, which would close files of the Raft log under it.
     void stop() throws InterruptedException {
         isStopped = true;
-        wake();
+        LockSupport.unpark(thread);
         var _ = thread.join(STOP_WAIT);
     }
 }

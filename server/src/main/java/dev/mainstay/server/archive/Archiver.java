@@ -212,9 +212,8 @@ public final class Archiver implements AutoCloseable {
         // A leader that was just elected does not know yet what is committed.
         boolean isReady =
                 Deadline.in(READY_WAIT).await(Duration.ofMillis(10), () -> log.leadingTerm() != 0);
-        if (!isReady
-                || !running.leader.flush(
-                        FLUSH_WAIT, () -> running.threads.forEach(ArchiveThread::wake))) {
+        boolean isShipped = running.leader.flush(Objects.requireNonNull(settings), FLUSH_WAIT);
+        if (!isReady || !isShipped) {
             LOG.warn("stops before the newest commits are archived");
         }
     }

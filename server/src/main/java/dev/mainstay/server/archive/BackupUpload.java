@@ -5,6 +5,8 @@ import dev.mainstay.server.archive.folder.ArchiveFolder;
 import dev.mainstay.server.archive.folder.BackupManifest;
 import dev.mainstay.server.archive.folder.BackupManifest.StateFile;
 import dev.mainstay.server.archive.folder.StateDigest;
+import dev.mainstay.server.archive.store.ArchiveFiles;
+import dev.mainstay.server.archive.store.DamagedFileException;
 import dev.mainstay.server.archive.store.TransferMonitor;
 import dev.mainstay.server.backup.StateImage;
 import dev.mainstay.server.config.NodeConfig;
@@ -12,6 +14,7 @@ import dev.mainstay.server.gateway.Gateway;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
@@ -20,6 +23,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +33,9 @@ import org.slf4j.LoggerFactory;
 ///
 /// A file that the archive has is read back before it is reused. Otherwise one damaged file would
 /// spoil every base backup for as long as RocksDB keeps that file.
+///
+/// A name is used only if a manifest lists it, or if it is of the current generation. The
+/// [ArchivePruner]'s deletion of any other name may still be on its way.
 ///
 /// The checkpoint's hard links keep files that RocksDB has replaced since. So the upload gives up
 /// when the disk is nearly full.
@@ -91,6 +98,13 @@ final class BackupUpload {
     private List<StateFile> upload(ArchiveFolder timeline, List<Path> paths, PacedTransfer monitor)
             throws IOException {
         var archived = new HashSet<>(timeline.contents().keySet());
+        var listed = listedNames(timeline);
+        long generation = state.generation();
+        UnaryOperator<String> storedName =
+                hash ->
+                        listed.getOrDefault(
+                                ArchiveFiles.contentPart(hash),
+                                ArchiveFiles.inGeneration(hash, generation));
         var known = new HashMap<FileIdentity, String>();
         var files = new ArrayList<StateFile>();
         for (var path : paths) {
@@ -105,12 +119,12 @@ final class BackupUpload {
                             attributes.lastModifiedTime());
             // Only table files never change.
             var hash = name.endsWith(".sst") ? hashes.get(identity) : null;
-            if (hash == null || !archived.contains(hash)) {
+            if (hash == null || !archived.contains(storedName.apply(hash))) {
                 hash = timeline.files().nameOf(timeline.name(), out -> copy(path, out, monitor));
             }
-            var file = new StateFile(name, attributes.size(), hash);
+            var file = new StateFile(name, attributes.size(), storedName.apply(hash));
             var stored = timeline.path(file.storedName());
-            if (archived.add(hash) || !isWhole(timeline, stored, monitor)) {
+            if (archived.add(file.hash()) || !isWhole(timeline, stored, monitor)) {
                 timeline.files().write(stored, out -> copy(path, out, monitor));
             }
             known.put(identity, hash);
@@ -118,6 +132,23 @@ final class BackupUpload {
         }
         hashes = known;
         return files;
+    }
+
+    /// Returns the names in the timeline's manifests, by the part that their content gives.
+    private static Map<String, String> listedNames(ArchiveFolder timeline) throws IOException {
+        var names = new HashMap<String, String>();
+        for (var backup : timeline.backups()) {
+            try {
+                for (var file : timeline.read(backup).files()) {
+                    names.put(ArchiveFiles.contentPart(file.hash()), file.hash());
+                }
+            } catch (DamagedFileException
+                    | NoSuchFileException
+                    | ArchiveFiles.WrongKeyException e) {
+                LOG.debug("reuses no file of {}", backup.name(), e);
+            }
+        }
+        return names;
     }
 
     /// Counts a file that cannot be read as damaged, because a second upload does no harm.

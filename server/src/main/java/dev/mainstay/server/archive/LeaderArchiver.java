@@ -11,12 +11,12 @@ import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.group.ArchivePrimary;
 import dev.mainstay.support.Deadline;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,10 +46,6 @@ final class LeaderArchiver implements ArchiveTask {
     private boolean isEpochRecorded;
     private Deadline nextAttempt = Deadline.now();
 
-    /// Set by the thread that stops the node, and completed with whether the log is archived.
-    private final AtomicReference<@Nullable CompletableFuture<Boolean>> flushRequest =
-            new AtomicReference<>();
-
     private record Connection(
             ArchiveFolder timeline, LogShipper shipper, BackupScheduler scheduler) {}
 
@@ -68,39 +64,37 @@ final class LeaderArchiver implements ArchiveTask {
         epochs = new EpochRecorder(gateway, state);
     }
 
-    /// Has the task archive what is committed, and returns whether it did so in time. Any thread.
+    /// Archives what is committed, and returns whether that succeeded in time. Any thread.
     ///
-    /// @param wake ends the pause of the task's thread
-    boolean flush(Duration timeout, Runnable wake) throws InterruptedException {
-        var request = new CompletableFuture<Boolean>();
-        flushRequest.set(request);
-        wake.run();
+    /// The work has a thread of its own, because the task's thread may be waiting for members that
+    /// have stopped. If both threads write a segment, the segments overlap, which does no harm.
+    boolean flush(ArchiveSettings settings, Duration timeout) throws InterruptedException {
+        var deadline = Deadline.in(timeout);
+        TransferMonitor monitor =
+                _ -> {
+                    if (deadline.hasPassed()) {
+                        throw new InterruptedIOException("the node stops");
+                    }
+                };
+        var work =
+                new FutureTask<Boolean>(() -> {
+                    shipRest(!settings.url().equals(state.status().url()), monitor);
+                    return true;
+                });
+        Thread.ofPlatform().daemon().name("archive-flush").start(work);
         try {
-            return request.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
-        } catch (ExecutionException | TimeoutException _) {
+            return work.get(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.debug("the last segment was not archived", e);
             return false;
         }
     }
 
-    private void serveFlush(TransferMonitor monitor) throws IOException {
-        var request = flushRequest.getAndSet(null);
-        try {
-            if (request != null) {
-                shipRest(false, monitor);
-                request.complete(true);
-            }
-        } finally {
-            if (request != null) {
-                request.complete(false);
-            }
-        }
-    }
-
-    /// Archives what is committed, because this member may never write to the timeline again.
+    /// Archives what is committed, because this member may never write to the timeline again. Any
+    /// thread. It needs no leadership, since all applied entries are committed.
     private void shipRest(boolean isLeaving, TransferMonitor monitor) throws IOException {
         var status = state.status();
-        if (status.isOpen() && log.leadingTerm() != 0 && !gateway.isDiverged()) {
-            disconnect();
+        if (status.isOpen() && !gateway.isDiverged()) {
             try (var files = ArchiveFiles.open(status.url(), access)) {
                 new LogShipper(
                                 gateway,
@@ -108,7 +102,7 @@ final class LeaderArchiver implements ArchiveTask {
                                 entries,
                                 state,
                                 new ArchiveFolder(files, status.timeline()),
-                                term)
+                                log.leadingTerm())
                         .shipRest(isLeaving, monitor);
             }
         }
@@ -120,7 +114,8 @@ final class LeaderArchiver implements ArchiveTask {
         boolean isFenced = gateway.isFenced();
         boolean isLeft = connection != null && !settings.url().equals(state.status().url());
         try {
-            if (isLeft || (isFenced && !wasFenced)) {
+            if ((isLeft || (isFenced && !wasFenced)) && log.leadingTerm() != 0) {
+                disconnect();
                 shipRest(isLeft, monitor);
             }
         } catch (IOException e) {
@@ -132,9 +127,7 @@ final class LeaderArchiver implements ArchiveTask {
 
     @Override
     public void step(ArchiveSettings settings, TransferMonitor monitor) throws IOException {
-        // A flush disconnects, after which the archive would not count as one that works.
         finishTimeline(settings, monitor);
-        serveFlush(monitor);
         long leading = gateway.isDiverged() ? 0 : gateway.leadingTerm();
         if (leading != term || !settings.equals(lastSettings)) {
             disconnect();

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Archives the leader's committed entries, in segments. Belongs to the [LeaderArchiver]'s thread.
+/// Archives the leader's committed entries, in segments. Belongs to one thread.
 ///
 /// A segment always ends at the position that the store has when the segment begins. Only there are
 /// the LSN and the digest known, which a restore checks its replay against.

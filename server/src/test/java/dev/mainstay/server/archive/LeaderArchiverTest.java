@@ -1,14 +1,18 @@
 package dev.mainstay.server.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.server.archive.SimulatedCluster.World;
 import dev.mainstay.server.archive.folder.ArchiveFolder;
 import dev.mainstay.server.archive.folder.ArchiveReader;
 import dev.mainstay.server.archive.folder.BackupManifest;
+import dev.mainstay.server.archive.folder.BackupManifest.StateFile;
 import dev.mainstay.server.archive.folder.EpochClaim;
 import dev.mainstay.server.archive.folder.EpochClaims;
+import dev.mainstay.server.archive.folder.StateDigest;
+import dev.mainstay.server.archive.recovery.ArchiveVerification;
 import dev.mainstay.server.archive.recovery.RecoveryPlan;
 import dev.mainstay.server.archive.recovery.RecoveryProgress;
 import dev.mainstay.server.archive.recovery.RecoveryTarget;
@@ -141,6 +145,63 @@ class LeaderArchiverTest implements RecoveryProgress {
             }
         });
         assertThat(wasPending).containsExactly(false);
+    }
+
+    @Test
+    void aBaseBackup_staysWhole_ifTheDeletionsOfAFormerLeaderArriveAfterIt() throws IOException {
+        cluster.raiseFormat();
+        var own = new ArchiveFolder(files, cluster.status().timeline());
+        // Without its manifest, the base backup's files are obsolete, though the state has some.
+        var older = own.backups().getLast();
+        var deleted = own.read(older).files().stream().map(StateFile::storedName).toList();
+        own.delete(older.name());
+        own.write(new BackupManifest(StateDigest.of(cluster.store()), "n0", List.of()));
+        cluster.elect();
+        cluster.runLeader();
+        assertThat(own.contents()).isEmpty();
+
+        backUp();
+        for (var name : deleted) {
+            own.delete(name);
+        }
+
+        assertThat(own.read(own.backups().getLast()).files()).isNotEmpty();
+        assertThat(own.whole(own.backups())).contains(own.backups().getLast());
+    }
+
+    @Test
+    void aBaseBackup_reusesTheFilesOfEarlierGenerations_andVerifies() throws IOException {
+        cluster.raiseFormat();
+        var own = new ArchiveFolder(files, cluster.status().timeline());
+        for (int i = 0; i < 3; i++) {
+            own.touch(BackupManifest.CONTENTS + "/unused");
+            backUp();
+            assertThat(own.contents().keySet().stream().map(ArchiveFiles::contentPart))
+                    .doesNotHaveDuplicates();
+        }
+
+        for (var hash : own.contents().keySet()) {
+            files.checkContent(
+                    own.path(BackupManifest.CONTENTS + "/" + hash), TransferMonitor.NONE);
+        }
+        new ArchiveVerification(own, folder.resolve("scratch"), this).run();
+    }
+
+    @Test
+    void aNodeThatStops_archivesItsCommits_whileItsArchiverWaitsForAMajority() throws IOException {
+        var own = new ArchiveFolder(files, cluster.status().timeline());
+        cluster.commit(random);
+        long committed = cluster.store().position().index();
+        var archived = new ArrayList<Long>();
+        cluster.whileAwaitingMajority(() -> {
+            assertThatCode(() -> assertThat(cluster.flush()).isTrue()).doesNotThrowAnyException();
+            archived.add(own.list().lastIndex());
+        });
+        cluster.commit(random);
+        cluster.runLeader();
+
+        assertThat(archived).singleElement().matches(index -> index > committed);
+        new ArchiveVerification(own, folder.resolve("scratch"), this).run();
     }
 
     @Test

@@ -19,6 +19,7 @@ import dev.mainstay.server.backup.StateImage;
 import dev.mainstay.server.config.ArchiveAccess;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.follow.ArchiveStandby;
+import dev.mainstay.server.gateway.FormatGate;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Members;
 import dev.mainstay.server.gateway.Outcome;
@@ -27,6 +28,7 @@ import dev.mainstay.server.gateway.WriteFence;
 import dev.mainstay.server.group.ArchiveFork;
 import dev.mainstay.server.group.Epochs;
 import dev.mainstay.server.site.PromotionSteps;
+import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.apply.Fence;
 import dev.mainstay.statemachine.command.Command;
@@ -40,6 +42,7 @@ import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -368,6 +371,21 @@ final class SimulatedCluster implements AutoCloseable {
                 var _ = write(put);
             };
         }
+    }
+
+    /// Flushes as a node that stops, and returns whether that succeeded.
+    boolean flush() throws InterruptedException {
+        return leader.flush(world.settings, Duration.ofMinutes(1));
+    }
+
+    /// Runs `work` when the leader next waits for a majority.
+    void whileAwaitingMajority(Work work) {
+        interruptions.put("whenStrict", work);
+    }
+
+    void raiseFormat() {
+        var text = FormatGate.text(Feature.NEWEST_FORMAT).getBytes(StandardCharsets.UTF_8);
+        var _ = write(new Command.PutSetting(newId(), revision(), FormatGate.GROUP, text, null));
     }
 
     void runVerifier() throws IOException {

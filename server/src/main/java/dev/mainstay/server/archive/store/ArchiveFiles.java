@@ -16,6 +16,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,6 +35,9 @@ public final class ArchiveFiles implements AutoCloseable {
     private static final int COMPRESSION_LEVEL = 1;
 
     private static final int BUFFER_BYTES = 64 << 10;
+
+    /// So many of a hash's 64 digits depend only on the content.
+    private static final int CONTENT_DIGITS = 48;
 
     private static final int MOUNT_TIMEOUT_SECONDS = 30;
 
@@ -190,10 +194,11 @@ public final class ArchiveFiles implements AutoCloseable {
         }
     }
 
-    /// Reads a whole file that is named by [#nameOf], and throws unless its content gives its name.
+    /// Reads a whole file that is named by [#nameOf], in any generation, and throws unless its
+    /// content gives its name.
     public void checkContent(String name, TransferMonitor monitor) throws IOException {
         try (var in = read(name, monitor)) {
-            if (!name.endsWith("/" + nameOf(name, in::transferTo))) {
+            if (!name.contains("/" + contentPart(nameOf(name, in::transferTo)))) {
                 throw new DamagedFileException(url(name), "its content does not give its name");
             }
         }
@@ -220,6 +225,18 @@ public final class ArchiveFiles implements AutoCloseable {
                         .newHasher();
         content.writeTo(Funnels.asOutputStream(hash));
         return hash.hash().toString();
+    }
+
+    /// Returns another name for the content that [#nameOf] has named `hash`. Generation 0 gives
+    /// `hash` itself.
+    public static String inGeneration(String hash, long generation) {
+        long end = HexFormat.fromHexDigitsToLong(hash, CONTENT_DIGITS, hash.length());
+        return contentPart(hash) + HexFormat.of().toHexDigits(end ^ generation);
+    }
+
+    /// Returns the part of a name that is the same in all generations.
+    public static String contentPart(String hash) {
+        return hash.substring(0, CONTENT_DIGITS);
     }
 
     /// Returns the stored sizes of a folder's files whose names sort after `after`, in order.
