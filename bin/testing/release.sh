@@ -8,7 +8,7 @@ release_tools() {
   case $1 in
     short) short_tools blackbox ;;
     example) echo java17 ;;
-    cases) echo etcd locales node chromium ;;
+    cases) short_tools blackbox && echo locales chromium ;;
     rolling | rehearsal) echo curl objcopy ;;
   esac
 }

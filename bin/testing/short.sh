@@ -20,7 +20,7 @@ short() {
 # Leaves out the tests that mostly wait for the elections and timeouts of Raft groups, and the runs
 # with tiny thresholds.
 short_quick() {
-  local slow='**/consensus/ratis/*,**/server/group/*,**/LocalClusterTest*,**/LostHostTest*'
+  local slow='**/consensus/ratis/*,**/server/group/*,**/LostHostTest*'
   slow+=',**/RoutedScriptsTest*'
   junit -T 2 -P '!tiny' "-Dsurefire.excludes=$slow" -pl server -am test
 }

@@ -438,6 +438,8 @@ class ArchivingTest implements RecoveryProgress {
 
     /// The test does not stop the node, because its successor would archive the commits too.
     @Test
+    @Tag("long")
+    @Tag("release")
     void aLeaderThatStopsRightAfterItsElection_archivesTheNewestCommits() throws Exception {
         var slow = "ha.election_timeout = 3s";
         var nodes = List.of(configure("n0", slow), configure("n1", slow), configure("n2", slow));

@@ -7,10 +7,13 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The calls between the members of a healthy cluster that serves nobody.
+@Tag("long")
+@Tag("release")
 class IdleCallsTest {
 
     /// Two members need about four seconds to ask a third for this many reports.

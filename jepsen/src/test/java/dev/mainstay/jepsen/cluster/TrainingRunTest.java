@@ -12,6 +12,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The build ignores a failure of its training run, which would leave the class cache incomplete.
 @Tag("blackbox")
+@Tag("long")
+@Tag("release")
 class TrainingRunTest {
 
     @Test

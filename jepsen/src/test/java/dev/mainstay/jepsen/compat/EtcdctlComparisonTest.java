@@ -29,6 +29,8 @@ class EtcdctlComparisonTest {
     private static final int WARM_UP_PUTS = 500;
 
     @Test
+    @Tag("long")
+    @Tag("release")
     void mainstayAnswersEtcdctl_asEtcdDoes() throws IOException {
         try (var etcd = EtcdCluster.start(NODES);
                 var mainstay = MainstayCluster.startCalm(NODES)) {

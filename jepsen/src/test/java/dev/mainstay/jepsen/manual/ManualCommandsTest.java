@@ -36,6 +36,8 @@ class ManualCommandsTest {
                     "docs/cascading-replicas.md");
 
     @Test
+    @Tag("long")
+    @Tag("release")
     void commandsForTheLocalCluster_workAsShown_andTheReferenceIsComplete() throws IOException {
         var pages = new ArrayList<>(List.of("docs/get-started.md", "docs/connect.md"));
         ManualPage.names().stream()
