@@ -3,6 +3,7 @@ package dev.mainstay.server.group;
 import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.consensus.LogPosition;
 import dev.mainstay.server.group.Epoch.Cause;
+import dev.mainstay.statemachine.command.Command;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +36,11 @@ public final class EpochSettings {
                         promotionsText(epochs),
                         ANCESTORS,
                         ancestorsText(epochs)));
+    }
+
+    /// Returns whether a command shows that its log entry is a promotion, of any release.
+    public static boolean isPromotion(Command command) {
+        return command instanceof Command.PutSetting put && put.name().equals(PROMOTIONS);
     }
 
     /// @param settings gives the text of a setting; empty if it does not exist

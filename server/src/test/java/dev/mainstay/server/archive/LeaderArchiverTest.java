@@ -12,12 +12,14 @@ import dev.mainstay.server.archive.folder.BackupManifest.StateFile;
 import dev.mainstay.server.archive.folder.EpochClaim;
 import dev.mainstay.server.archive.folder.EpochClaims;
 import dev.mainstay.server.archive.folder.StateDigest;
+import dev.mainstay.server.archive.recovery.ArchiveRestore;
 import dev.mainstay.server.archive.recovery.ArchiveVerification;
 import dev.mainstay.server.archive.recovery.RecoveryPlan;
 import dev.mainstay.server.archive.recovery.RecoveryProgress;
 import dev.mainstay.server.archive.recovery.RecoveryTarget;
 import dev.mainstay.server.archive.store.ArchiveFiles;
 import dev.mainstay.server.archive.store.TransferMonitor;
+import dev.mainstay.server.backup.StateImage;
 import dev.mainstay.server.config.ArchiveAccess;
 import dev.mainstay.server.config.ConfigLoader;
 import dev.mainstay.server.group.Epoch;
@@ -240,6 +242,24 @@ class LeaderArchiverTest implements RecoveryProgress {
             assertThat(successorOf(second)).isPresent();
             assertThat(successorOf(cluster)).isPresent();
             assertThat(second.status().timeline()).isEmpty();
+        }
+    }
+
+    @Test
+    void aRestore_stopsBeforeAPromotion_ifItsTargetIsWithinThePromotionsEntry() throws IOException {
+        try (var site = cluster.newStandby()) {
+            var fork = site.store().position();
+            site.promote(new EpochClaim(2, Epoch.Cause.PROMOTION, 10, 0, 7, ""));
+            var target = RecoveryTarget.ofLsn("0/%X".formatted(site.store().position().lsn() - 1));
+            site.runLeader();
+
+            var image = world.newDirectory();
+            ArchiveRestore.of(RecoveryPlan.of(files, null, target, this), this).writeTo(image);
+
+            assertThat(said.getLast()).contains("LSN 0/%X,".formatted(fork.lsn()));
+            try (var restored = StateImage.openReadOnly(image)) {
+                assertThat(Epochs.of(restored).promotions()).isEmpty();
+            }
         }
     }
 

@@ -46,7 +46,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -197,7 +196,8 @@ final class SimulatedCluster implements AutoCloseable {
 
     void promote(EpochClaim claim) {
         var entry = PromotionSteps.entry(store, id, ALONE, claim, nowMicros());
-        append(entry, Collections.nCopies(entry.decode().commands().size(), history.last().rows()));
+        // A promotion is one step, although its entry has many commands.
+        append(entry, List.of(history.last().rows()));
         elect();
     }
 

@@ -8,10 +8,12 @@ import dev.mainstay.server.archive.folder.StateDigest;
 import dev.mainstay.server.archive.folder.StoredSegment;
 import dev.mainstay.server.archive.store.DamagedFileException;
 import dev.mainstay.server.archive.store.TransferMonitor;
+import dev.mainstay.server.group.EpochSettings;
 import dev.mainstay.statemachine.MvccStore;
 import dev.mainstay.statemachine.PartialEntry;
 import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.StoreSettings;
+import dev.mainstay.statemachine.command.CommandCodec;
 import dev.mainstay.statemachine.feed.ChangeFeed;
 import dev.mainstay.statemachine.storage.ByteStore;
 import dev.mainstay.statemachine.storage.RocksSettings;
@@ -143,7 +145,12 @@ final class LogReplay implements AutoCloseable {
         if (!partial.passes(lsnBefore, lsn)) {
             return false;
         }
-        partial.applyUpTo(lsn);
+        // The commands of a promotion are one change, and a part of them gives no valid state.
+        if (entry.commands().stream()
+                .map(CommandCodec::decode)
+                .noneMatch(EpochSettings::isPromotion)) {
+            partial.applyUpTo(lsn);
+        }
         return true;
     }
 
