@@ -415,8 +415,8 @@ public final class Node implements AutoCloseable {
     public void close() {
         LOG.info("stops");
         threads.markStopping();
+        archiver.noteLeadership();
         try {
-            archiver.flush();
             transferLeadership();
             sql.drain();
             drain();
@@ -432,6 +432,7 @@ public final class Node implements AutoCloseable {
         http.close();
         watches.close();
         grpc.close();
+        archiver.flush();
         core.log.close();
         core.links.close();
         threads.closeStorage();

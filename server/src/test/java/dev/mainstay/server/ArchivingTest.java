@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Arrays;
@@ -434,6 +435,44 @@ class ArchivingTest implements RecoveryProgress {
             // A file was purged during the walk.
             return 0;
         }
+    }
+
+    @Test
+    @Tag("long")
+    @Tag("release")
+    void aClusterThatStops_archivesTheCommitsThatEndDuringItsStop() throws Exception {
+        var nodes = List.of(configure("n0"), configure("n1"), configure("n2"));
+        found(breakableArchive(), nodes.toArray(InProcessNode[]::new));
+        var first = nodes.getFirst();
+        var timeline = timeline(first);
+        first.sql("alter system set archive_timeout = '1h'");
+        retry(first, "select ha.switchover('n0')");
+        stop(nodes.get(1));
+        var leader = Objects.requireNonNull(running.remove(first));
+        var gateway = leader.gateway();
+
+        long committed;
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor();
+                var session = DriverManager.getConnection(first.jdbcUrl());
+                var statement = session.createStatement()) {
+            session.setAutoCommit(false);
+            statement.execute("select 1");
+            var stopped = threads.submit(leader::close);
+            Await.until("the leader hands over", () -> !gateway.status().isLeader());
+            committed = commitAfterHandOver(nodes.get(2));
+            Await.until(() -> gateway.store().position().index() >= committed);
+            session.commit();
+            stopped.get();
+        }
+
+        assertThat(timeline.list().lastIndex()).isGreaterThanOrEqualTo(committed);
+    }
+
+    /// Commits on a new leader after it has archived its first segment, and returns the index.
+    private long commitAfterHandOver(InProcessNode leader) throws Exception {
+        awaitArchived(leader);
+        leader.sql("insert into t values (1)");
+        return Objects.requireNonNull(running.get(leader)).gateway().store().position().index();
     }
 
     /// The test does not stop the node, because its successor would archive the commits too.

@@ -170,7 +170,7 @@ record InProcessNode(Path file, NodeConfig config) {
         return "127.0.0.1:" + config.listen().grpcPort();
     }
 
-    private String jdbcUrl() {
+    String jdbcUrl() {
         return "jdbc:postgresql://127.0.0.1:"
                 + config.listen().sqlPort()
                 + "/postgres?user=postgres&sslmode=disable&options=-c%20ha.route=leader";

@@ -41,6 +41,9 @@ public final class Archiver implements AutoCloseable {
 
     private static final Duration READY_WAIT = Duration.ofSeconds(2);
 
+    /// A former leader flushes for this long, because its successor may stop without a majority.
+    private static final Duration RECENT_LEADERSHIP = Duration.ofMinutes(1);
+
     private final Gateway gateway;
     private final ReplicatedLog log;
     private final EntrySource entries;
@@ -57,6 +60,9 @@ public final class Archiver implements AutoCloseable {
 
     /// Null until the cluster archives. Volatile: written by [#runUpkeep].
     private volatile @Nullable Workers workers;
+
+    /// Volatile: written by [#noteLeadership].
+    private volatile Deadline flushesUntil = Deadline.now();
 
     /// Guarded by this object's monitor.
     private boolean isClosed;
@@ -98,6 +104,7 @@ public final class Archiver implements AutoCloseable {
     /// Renews the hold on the log, and publishes this member's report. Called periodically by one
     /// thread, which may wait for the cluster but never waits for the archive.
     public void runUpkeep() {
+        noteLeadership();
         try {
             var status = state.status();
             holdLog(status);
@@ -202,18 +209,29 @@ public final class Archiver implements AutoCloseable {
                 state.verification(status.timeline()).successMicros() / 1_000_000);
     }
 
-    /// Archives what is committed, if this member leads. A node does so before it stops, because
-    /// the whole cluster may be stopping. Waits a few seconds at most.
-    public void flush() throws InterruptedException {
+    /// Records whether this member leads, for [#flush].
+    public void noteLeadership() {
+        if (log.status().isLeader()) {
+            flushesUntil = Deadline.in(RECENT_LEADERSHIP);
+        }
+    }
+
+    /// Archives what is committed, if this member leads or has lately led. A node does so when it
+    /// has acknowledged its last commit, because the whole cluster may be stopping. Waits a few
+    /// seconds at most.
+    public void flush() {
+        noteLeadership();
         var running = workers;
-        if (running == null || !log.status().isLeader() || !state.status().isOpen()) {
+        if (running == null || flushesUntil.hasPassed() || !state.status().isOpen()) {
             return;
         }
         // A leader that was just elected does not know yet what is committed.
-        boolean isReady =
-                Deadline.in(READY_WAIT).await(Duration.ofMillis(10), () -> log.leadingTerm() != 0);
-        boolean isShipped = running.leader.flush(Objects.requireNonNull(settings), FLUSH_WAIT);
-        if (!isReady || !isShipped) {
+        var _ =
+                Deadline.in(READY_WAIT)
+                        .awaitUninterruptibly(
+                                Duration.ofMillis(10),
+                                () -> !log.status().isLeader() || log.leadingTerm() != 0);
+        if (!running.leader.flush(Objects.requireNonNull(settings), FLUSH_WAIT)) {
             LOG.warn("stops before the newest commits are archived");
         }
     }
@@ -223,7 +241,6 @@ public final class Archiver implements AutoCloseable {
         isClosed = true;
         var running = workers;
         try {
-            flush();
             for (var thread : running == null ? List.<ArchiveThread>of() : running.threads) {
                 thread.stop();
             }

@@ -68,7 +68,7 @@ final class LeaderArchiver implements ArchiveTask {
     ///
     /// The work has a thread of its own, because the task's thread may be waiting for members that
     /// have stopped. If both threads write a segment, the segments overlap, which does no harm.
-    boolean flush(ArchiveSettings settings, Duration timeout) throws InterruptedException {
+    boolean flush(ArchiveSettings settings, Duration timeout) {
         var deadline = Deadline.in(timeout);
         TransferMonitor monitor =
                 _ -> {
@@ -86,6 +86,9 @@ final class LeaderArchiver implements ArchiveTask {
             return work.get(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException | TimeoutException e) {
             LOG.debug("the last segment was not archived", e);
+            return false;
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
             return false;
         }
     }

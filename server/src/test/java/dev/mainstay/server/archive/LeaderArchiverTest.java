@@ -1,7 +1,6 @@
 package dev.mainstay.server.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.server.archive.SimulatedCluster.World;
@@ -196,7 +195,7 @@ class LeaderArchiverTest implements RecoveryProgress {
         long committed = cluster.store().position().index();
         var archived = new ArrayList<Long>();
         cluster.whileAwaitingMajority(() -> {
-            assertThatCode(() -> assertThat(cluster.flush()).isTrue()).doesNotThrowAnyException();
+            assertThat(cluster.flush()).isTrue();
             archived.add(own.list().lastIndex());
         });
         cluster.commit(random);

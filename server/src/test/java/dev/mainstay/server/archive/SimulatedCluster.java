@@ -374,7 +374,7 @@ final class SimulatedCluster implements AutoCloseable {
     }
 
     /// Flushes as a node that stops, and returns whether that succeeded.
-    boolean flush() throws InterruptedException {
+    boolean flush() {
         return leader.flush(world.settings, Duration.ofMinutes(1));
     }
 
