@@ -41,7 +41,7 @@ public final class SiteWatch {
     private final SiteNode node;
     private final GroupGateway gateway;
     private final Fencing fencing;
-    private final StandbyProbes probes;
+    private final StandbyProbes<Probe> probes;
     private final SettingCache<List<String>> standbys;
     private final SettingCache<Epochs> epochs;
     private long askedNanos = System.nanoTime();
@@ -57,7 +57,7 @@ public final class SiteWatch {
         this.node = node;
         gateway = node.gateway;
         fencing = new Fencing(node);
-        probes = new StandbyProbes(node::startProbe);
+        probes = new StandbyProbes<>(node::startProbe);
         standbys = new SettingCache<>(gateway::store, _ -> node.standbys());
         epochs = new SettingCache<>(gateway::store, Epochs::of);
         flushedStandbys = standbys.get();

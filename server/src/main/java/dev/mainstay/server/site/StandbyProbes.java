@@ -1,6 +1,5 @@
 package dev.mainstay.server.site;
 
-import dev.mainstay.server.follow.Probe;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -14,20 +13,22 @@ import java.util.function.Function;
 ///
 /// A round does not wait for a silent node, because the primary takes writes until another node's
 /// answer shows a promotion. A slow node keeps its probe, whose answer counts in a later round.
-final class StandbyProbes {
+///
+/// @param <T> a node's answer
+final class StandbyProbes<T> {
     private static final Duration ROUND_WAIT = Duration.ofMillis(300);
 
-    private final Function<String, CompletableFuture<Optional<Probe>>> start;
-    private final Map<String, CompletableFuture<Optional<Probe>>> open = new LinkedHashMap<>();
+    private final Function<String, CompletableFuture<Optional<T>>> start;
+    private final Map<String, CompletableFuture<Optional<T>>> open = new LinkedHashMap<>();
 
     /// @param start probes the node at an address, with a timeout
-    StandbyProbes(Function<String, CompletableFuture<Optional<Probe>>> start) {
+    StandbyProbes(Function<String, CompletableFuture<Optional<T>>> start) {
         this.start = start;
     }
 
     /// Asks the nodes that have no open probe, and returns all answers that have arrived since the
     /// last round, by address.
-    Map<String, Probe> round(Collection<String> addresses) {
+    Map<String, T> round(Collection<String> addresses) {
         var started =
                 addresses.stream()
                         .filter(address -> !open.containsKey(address))
@@ -36,7 +37,7 @@ final class StandbyProbes {
         CompletableFuture.allOf(started)
                 .completeOnTimeout(null, ROUND_WAIT.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
-        var answers = new LinkedHashMap<String, Probe>();
+        var answers = new LinkedHashMap<String, T>();
         for (var probes = open.entrySet().iterator(); probes.hasNext(); ) {
             var probe = probes.next();
             if (probe.getValue().isDone()) {

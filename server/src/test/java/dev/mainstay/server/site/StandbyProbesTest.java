@@ -2,8 +2,6 @@ package dev.mainstay.server.site;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.consensus.Membership;
-import dev.mainstay.server.follow.Probe;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,29 +13,12 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class StandbyProbesTest {
     private static final List<String> NODES = List.of("slow", "quick");
-    private static final Optional<Probe> ANSWER =
-            Optional.of(
-                    new Probe(
-                            1,
-                            null,
-                            null,
-                            null,
-                            true,
-                            false,
-                            false,
-                            true,
-                            0,
-                            null,
-                            new Membership(List.of(), List.of()),
-                            "",
-                            1,
-                            1,
-                            false));
+    private static final Optional<String> ANSWER = Optional.of("promoted");
 
-    private final CompletableFuture<Optional<Probe>> slow = new CompletableFuture<>();
+    private final CompletableFuture<Optional<String>> slow = new CompletableFuture<>();
     private final List<String> asked = new ArrayList<>();
-    private final StandbyProbes probes =
-            new StandbyProbes(address -> {
+    private final StandbyProbes<String> probes =
+            new StandbyProbes<>(address -> {
                 asked.add(address);
                 return address.equals("slow") ? slow : CompletableFuture.completedFuture(ANSWER);
             });
