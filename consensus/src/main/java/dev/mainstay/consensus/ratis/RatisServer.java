@@ -139,7 +139,7 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
                     ? RatisTypes.peers(members)
                     : List.of();
         } catch (IOException | IllegalArgumentException e) {
-            // Ratis also continues without this file.
+            // Ratis reads this file too, and reports the damage when it starts.
             LOG.warn("{} cannot be read", file, e);
             return founders;
         }
@@ -159,6 +159,9 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
             TornTail.check(
                     plan.identity().logDirectory(),
                     adopted.syncedBy(plan.machine().durable().index()));
+            // Ratis keeps the peers of the previous start in this file, and refuses to start if the
+            // file is damaged or names other peers. Each start passes the peers again.
+            Files.deleteIfExists(plan.identity().currentDirectory().resolve("raft-meta.bootstrap"));
             var first = lastApplied(plan);
             var threads = new RatisThreads(events);
             server = build(plan, first, events, hooks, threads);

@@ -230,6 +230,21 @@ class StartTest {
         }
     }
 
+    /// A full disk leaves this file empty, because Ratis renames it even if the write has failed.
+    @Test
+    void anEmptyBootstrapFile_doesNotKeepAMemberFromStarting() throws Exception {
+        try (var group = new LocalGroup(root, 3, LocalGroup.Options::shortTimeout)) {
+            for (var node : group.nodes()) {
+                node.start();
+                node.stop();
+                Files.write(fileOf(node, "raft-meta.bootstrap"), new byte[0]);
+            }
+            group.startAll();
+
+            group.commit("a");
+        }
+    }
+
     /// It stopped after it had applied older entries, and before the one that adds it.
     @Test
     void aMemberThatStoppedWhileItWasAdded_startsAgain() throws Exception {
