@@ -22,10 +22,10 @@
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-    <ratis.version>3.3.0</ratis.version>
+    <ratis.version>3.3.1</ratis.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <lucene.version>10.6.1</lucene.version>
-    <record-builder.version>52</record-builder.version>
+    <record-builder.version>53</record-builder.version>
     <grpc.version>1.86.0</grpc.version>
     <protobuf.version>4.37.1</protobuf.version>
     <!-- Tests with this tag run only in the long form: -Dlong.tests= -->
@@ -54,12 +54,13 @@
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-proto</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server-api</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-metrics-api</artifactId><version>${ratis.version}</version></dependency>
-      <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-thirdparty-misc</artifactId><version>1.1.0</version></dependency>
-      <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-metrics-default</artifactId><version>${ratis.version}</version></dependency>
+      <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-thirdparty-misc</artifactId><version>1.1.2</version></dependency>
+      <!-- This part is not available as 3.3.1. The metrics API that it implements is the same in both versions. -->
+      <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-metrics-default</artifactId><version>3.3.0</version></dependency>
       <!-- server.console.ConsoleFiles has this version in a path. -->
       <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>1.6.30</version></dependency>
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>1.6.0-3</version></dependency>
-      <dependency><groupId>software.amazon.awssdk</groupId><artifactId>bom</artifactId><version>2.61.7</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>software.amazon.awssdk</groupId><artifactId>bom</artifactId><version>2.61.10</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>11.14.0</version></dependency>
       <dependency><groupId>io.grpc</groupId><artifactId>grpc-bom</artifactId><version>${grpc.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>4.2.22.Final</version><type>pom</type><scope>import</scope></dependency>
@@ -101,7 +102,6 @@
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
   </dependencies>
-  <!-- Each plugin has its newest version that runs on Maven 3.8, which Debian 12 and Ubuntu 24.04 have. -->
   <build>
     <pluginManagement>
       <plugins>
@@ -140,18 +140,18 @@
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>3.10.3</version>
+          <version>5.1.14</version>
           <configuration>
             <sourceDirectories><sourceDirectory>${project.basedir}/src/main/proto</sourceDirectory></sourceDirectories>
-            <protocVersion>${protobuf.version}</protocVersion>
-            <binaryMavenPlugins>
-              <binaryMavenPlugin>
+            <protoc>${protobuf.version}</protoc>
+            <plugins>
+              <plugin kind="binary-maven">
                 <groupId>io.grpc</groupId>
                 <artifactId>protoc-gen-grpc-java</artifactId>
                 <version>${grpc.version}</version>
                 <options>@generated=omit</options>
-              </binaryMavenPlugin>
-            </binaryMavenPlugins>
+              </plugin>
+            </plugins>
           </configuration>
           <executions><execution><goals><goal>generate</goal></goals></execution></executions>
         </plugin>
@@ -160,14 +160,14 @@
     <plugins>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>tools</id>
             <goals><goal>enforce</goal></goals>
             <configuration>
               <rules>
-                <requireMavenVersion><version>[3.8.6,)</version></requireMavenVersion>
+                <requireMavenVersion><version>[3.10,)</version><message>Mainstay is built with Maven 3.10 or newer.</message></requireMavenVersion>
                 <requireJavaVersion><version>[25,)</version><message>Mainstay is built with JDK 25 or newer: set JAVA_HOME.</message></requireJavaVersion>
                 <requireUpperBoundDeps/>
               </rules>
@@ -201,7 +201,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration>
           <argLine>${test.jvm.args}</argLine>
           <forkCount>${test.forks}</forkCount>
@@ -268,7 +268,7 @@
       <id>unchecked</id>
       <activation><property><name>unchecked</name></property></activation>
       <properties>
-        <enforcer.skip>true</enforcer.skip>
+        <enforcer.skipRules>requireUpperBoundDeps</enforcer.skipRules>
         <jacoco.skip>true</jacoco.skip>
         <coverage.jvm.args/>
         <maven.compiler.proc>none</maven.compiler.proc>

@@ -6,7 +6,8 @@
   <properties>
     <!-- What programs that use it run on. -->
     <maven.compiler.release>17</maven.compiler.release>
-    <spring.version>6.2.12</spring.version>
+    <!-- The oldest Spring that the driver supports, which is that of Spring Boot 3. -->
+    <spring.version>6.2.19</spring.version>
   </properties>
   <dependencies>
     <dependency><groupId>dev.mainstay</groupId><artifactId>support</artifactId><scope>test</scope></dependency>
@@ -59,7 +60,7 @@
              META-INF/versions, where shading keeps it; adding it afterwards would compress the large jar twice. -->
         <groupId>org.moditect</groupId>
         <artifactId>moditect-maven-plugin</artifactId>
-        <version>1.2.2.Final</version>
+        <version>1.3.0.Final</version>
         <executions>
           <execution>
             <phase>package</phase>

@@ -75,7 +75,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
-        <version>3.6.4</version>
+        <version>3.8.1</version>
         <executions>
           <execution>
             <id>build-info</id>
@@ -108,7 +108,8 @@
             </configuration>
           </execution>
           <execution>
-            <!-- The S3 server of the tests. It runs in a process of its own, so that its libraries and ours do not mix. -->
+            <!-- The S3 server of the tests. It runs in a process of its own, so that its libraries and ours do not mix.
+                 Version 4.4 has no jar that includes its libraries. -->
             <id>s3proxy</id>
             <phase>generate-test-resources</phase>
             <goals><goal>copy</goal></goals>
@@ -116,7 +117,7 @@
               <skip>${maven.test.skip}</skip>
               <artifactItems>
                 <artifactItem>
-                  <groupId>org.gaul</groupId><artifactId>s3proxy</artifactId><version>4.1.0</version><classifier>jar-with-dependencies</classifier>
+                  <groupId>org.gaul</groupId><artifactId>s3proxy</artifactId><version>4.1.1</version><classifier>jar-with-dependencies</classifier>
                   <outputDirectory>${project.basedir}/target/s3proxy</outputDirectory><destFileName>s3proxy.jar</destFileName>
                 </artifactItem>
               </artifactItems>

@@ -36,6 +36,10 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
+      - run: .github/install-maven
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 26
       - run: .ci/run ${{ github.ref_type == 'tag' && '--release' || '' }}
 
   package:
@@ -57,13 +61,12 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
+      - run: .github/install-maven
       - name: Check that the tag names the version
         run: |
           bin/build-info | tee -a "$GITHUB_ENV" | grep -xF "version=${GITHUB_REF_NAME#v}"
       - name: Build the packages
-        run: |
-          command -v mvn || { sudo apt-get update -qq && sudo apt-get install -y -qq maven; }
-          bin/package
+        run: bin/package
       - name: Build the image
         run: |
           image=mainstay:${version:?}
