@@ -3,12 +3,8 @@ package dev.mainstay.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.server.cli.Cli;
-import dev.mainstay.server.cli.FakeNode;
 import dev.mainstay.support.FreePorts;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -206,18 +202,6 @@ class UpgradeCheckTest {
     }
 
     private static String run(int exitCode, String... arguments) {
-        var printed = new ByteArrayOutputStream();
-        var out = System.out;
-        var err = System.err;
-        System.setOut(new PrintStream(printed, true, UTF_8));
-        System.setErr(System.out);
-        try {
-            int actual = Cli.run(prepend("upgrade-check", arguments), new FakeNode());
-            assertThat(actual).as("%s", printed.toString(UTF_8)).isEqualTo(exitCode);
-            return printed.toString(UTF_8);
-        } finally {
-            System.setOut(out);
-            System.setErr(err);
-        }
+        return CommandOutput.of(exitCode, prepend("upgrade-check", arguments));
     }
 }

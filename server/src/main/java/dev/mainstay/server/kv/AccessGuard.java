@@ -104,7 +104,8 @@ final class AccessGuard implements ServerInterceptor {
     }
 
     private <Q> ServerCall.Listener<Q> refuse(ServerCall<Q, ?> call, Metadata headers, Status why) {
-        var caller = Caller.of(authenticators, call.getAttributes(), headers);
+        var caller =
+                Caller.of(authenticators, accountStore.tokens(), call.getAttributes(), headers);
         auditRefusal(call, caller.auditName(Accounts.NONE), caller, why);
         call.close(why, new Metadata());
         return new ServerCall.Listener<>() {};
@@ -140,7 +141,8 @@ final class AccessGuard implements ServerInterceptor {
 
         Guarded(ServerCall<Q, A> call, Metadata headers, boolean needsAdministrator) {
             super(call);
-            this.caller = Caller.of(authenticators, call.getAttributes(), headers);
+            this.caller =
+                    Caller.of(authenticators, accountStore.tokens(), call.getAttributes(), headers);
             this.needsAdministrator = needsAdministrator;
         }
 

@@ -52,7 +52,7 @@ final class AccountMonitors implements MonitorAccess {
                     authorization.startsWith(BEARER)
                             ? authorization.substring(BEARER.length())
                             : authorization;
-            return AuthTokens.user(accounts, token, System.currentTimeMillis());
+            return accountStore.tokens().user(accounts, token, System.currentTimeMillis());
         }
         var said =
                 new String(

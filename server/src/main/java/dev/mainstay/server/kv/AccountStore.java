@@ -41,6 +41,7 @@ final class AccountStore {
     private final Gateway gateway;
     private final SqlUsers sql;
     private final Duration timeout;
+    private final AuthTokens tokens = new AuthTokens();
 
     /// The accounts as last read. Any thread writes this; a lost update is harmless.
     private volatile @Nullable CachedAccounts last;
@@ -67,6 +68,10 @@ final class AccountStore {
         this.gateway = gateway;
         this.sql = sql;
         this.timeout = timeout;
+    }
+
+    AuthTokens tokens() {
+        return tokens;
     }
 
     /// Returns this node's accounts. While auth is disabled this skips the check of SQL's roles, so
@@ -175,20 +180,13 @@ final class AccountStore {
         }
     }
 
-    /// Returns the accounts with a key for signing tokens, which the first call creates. Blocks.
-    Accounts withTokenKey() throws Rejection, InterruptedException {
-        if (local().tokenKey().isEmpty()) {
-            change(accounts -> accounts.withTokenKey(AuthTokens.newKey()));
-        }
-        return local();
-    }
-
-    /// Creates the token key as soon as any password exists, since there may be no majority at the
-    /// first login. Call this periodically, on a thread that may block.
+    /// Stores the cluster's key for signing tokens, if a password exists and the key does not. Does
+    /// nothing while the cluster takes no writes. Blocks.
     void prepareTokenKey() throws InterruptedException {
+        var known = cached();
         try {
-            if (cached().joint.hasPasswords()) {
-                var _ = withTokenKey();
+            if (known.joint.hasPasswords() && known.accounts.tokenKey().isEmpty()) {
+                change(accounts -> accounts.withTokenKey(AuthTokens.newKey()));
             }
         } catch (Rejection e) {
             LOG.debug("the key for tokens is made later: {}", e.getMessage());

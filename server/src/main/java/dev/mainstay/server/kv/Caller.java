@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// @param isOperator whether the caller has proved that it can read this node's data directory
 record Caller(
         Authenticators authenticators,
+        AuthTokens tokens,
         CallOrigin origin,
         @Nullable String token,
         boolean isOperator) {
@@ -25,10 +26,12 @@ record Caller(
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
-    static Caller of(Authenticators authenticators, Attributes call, Metadata headers) {
+    static Caller of(
+            Authenticators authenticators, AuthTokens tokens, Attributes call, Metadata headers) {
         var token = headers.get(TOKEN);
         return new Caller(
                 authenticators,
+                tokens,
                 CallOrigin.of(call, headers),
                 token == null ? headers.get(AUTHORIZATION) : token,
                 authenticators.isOperator(headers.get(OPERATOR)));
@@ -41,7 +44,7 @@ record Caller(
             return Accounts.ROOT;
         }
         if (token != null) {
-            return AuthTokens.user(accounts, token, System.currentTimeMillis());
+            return tokens.user(accounts, token, System.currentTimeMillis());
         }
         var shown = origin.shown();
         return authenticators.isMember(shown) ? Accounts.ROOT : Tls.commonName(shown);

@@ -27,36 +27,49 @@ final class PasswordChecks {
     /// not enabled.
     String authenticate(String name, String password, String from)
             throws Rejection, InterruptedException {
-        var accounts = accountsFor(name, password, from);
+        Accounts accounts;
+        try {
+            accounts = accountStore.newestWithin(MAJORITY_WAIT);
+        } catch (Rejection noMajority) {
+            // This node's own accounts may accept a password, so that `status` and `backup` still
+            // work. They never reject a password, which may be newer than they are.
+            var local = accountStore.local();
+            if (isRight(local, name, password)) {
+                requirePasswordLogin(local, name);
+                return logIn(local, name, from);
+            }
+            accounts = newestAccounts(name, from);
+        }
         if (!accounts.isOn() && secret(accounts, name) == null) {
             throw new Rejection(EtcdError.AUTH_NOT_ENABLED);
         }
         check(accounts, name, password, from);
         if (accounts.tokenKey().isEmpty()) {
-            accounts = accounts.withTokenKey(accountStore.withTokenKey().tokenKey());
+            accountStore.prepareTokenKey();
+            accounts = accounts.withTokenKey(accountStore.local().tokenKey());
         }
-        throttle.succeeded("etcd", name, from, "password");
-        return AuthTokens.issue(accounts, name, System.currentTimeMillis());
+        return logIn(accounts, name, from);
     }
 
-    /// Returns the accounts after a strict read. Without a majority, this node's own accounts are
-    /// used if they accept the password, so that `status` and `backup` still work. They are never
-    /// used to reject a password, which may be newer than they are.
-    private Accounts accountsFor(String name, String password, String from)
+    private String logIn(Accounts accounts, String name, String from) throws Rejection {
+        throttle.succeeded("etcd", name, from, "password");
+        return accountStore.tokens().issue(accounts, name, System.currentTimeMillis());
+    }
+
+    private Accounts newestAccounts(String name, String from)
             throws Rejection, InterruptedException {
-        try {
-            return accountStore.newestWithin(MAJORITY_WAIT);
-        } catch (Rejection noMajority) {
-            var local = accountStore.local();
-            if (isRight(local, name, password)) {
-                return local;
-            }
-        }
         try {
             return accountStore.newest();
         } catch (Rejection noMajority) {
             throttle.failed("etcd", name, from, "not accepted by this node, which has no majority");
             throw noMajority;
+        }
+    }
+
+    private static void requirePasswordLogin(Accounts accounts, String name) throws Rejection {
+        var user = accounts.users().get(name);
+        if (user != null && user.getOptions().getNoPassword()) {
+            throw new Rejection(EtcdError.NO_PASSWORD_USER);
         }
     }
 
@@ -76,10 +89,7 @@ final class PasswordChecks {
     /// come every few seconds. Failures are recorded.
     void check(Accounts accounts, String name, String password, String from)
             throws Rejection, InterruptedException {
-        var user = accounts.users().get(name);
-        if (user != null && user.getOptions().getNoPassword()) {
-            throw new Rejection(EtcdError.NO_PASSWORD_USER);
-        }
+        requirePasswordLogin(accounts, name);
         if (!isRight(accounts, name, password)) {
             throttle.failed("etcd", name, from, "wrong password, or no such user");
             throw new Rejection(EtcdError.AUTH_FAILED);

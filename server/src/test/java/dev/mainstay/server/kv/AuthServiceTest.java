@@ -34,6 +34,8 @@ import dev.mainstay.client.proto.WatchCreateRequest;
 import dev.mainstay.client.proto.WatchGrpc;
 import dev.mainstay.client.proto.WatchRequest;
 import dev.mainstay.client.proto.WatchResponse;
+import dev.mainstay.consensus.ProposalFailure;
+import dev.mainstay.server.gateway.Readiness;
 import dev.mainstay.sql.access.ScramSecret;
 import io.grpc.CallOptions;
 import io.grpc.Metadata;
@@ -56,6 +58,7 @@ import org.junit.jupiter.api.Test;
 class AuthServiceTest {
 
     private static final String DENIED = "7 etcdserver: permission denied";
+    private static final String INVALID_TOKEN = "16 etcdserver: invalid auth token";
 
     private final EtcdFixture etcd = new EtcdFixture();
 
@@ -116,8 +119,7 @@ class AuthServiceTest {
         assertThat(error(() -> token("root", "wrong")))
                 .isEqualTo("3 etcdserver: authentication failed, invalid user ID or password");
         var _ = as(token("root", "pw"), etcd.kv()).put(put("a"));
-        assertThat(error(() -> as("x.y.z", etcd.kv()).put(put("a"))))
-                .isEqualTo("16 etcdserver: invalid auth token");
+        assertThat(error(() -> as("x.y.z", etcd.kv()).put(put("a")))).isEqualTo(INVALID_TOKEN);
 
         var _ =
                 as(token("root", "pw"), etcd.auth())
@@ -365,7 +367,7 @@ class AuthServiceTest {
         var _ = root.userChangePassword(change.build());
 
         assertThat(error(() -> as(token, etcd.kv()).range(range("a", ""))))
-                .isEqualTo("16 etcdserver: invalid auth token");
+                .isEqualTo(INVALID_TOKEN);
         assertThat(error(() -> as(token("al", "y"), etcd.kv()).range(range("a", ""))))
                 .isEqualTo(DENIED);
         assertThat(
@@ -375,6 +377,45 @@ class AuthServiceTest {
                                                 .setName("root")
                                                 .build())))
                 .isEqualTo("3 etcdserver: invalid auth management");
+    }
+
+    @Test
+    void aUser_logsInWithoutAMajority_beforeTheClusterHasStoredItsTokenKey() {
+        etcd.sql.put("postgres", ScramSecret.of("p").text(), true);
+        etcd.gateway.readiness = new Readiness.NoLeader("no majority");
+
+        var token = token("postgres", "p");
+
+        assertThat(error(() -> token("postgres", "wrong"))).isEqualTo("14 etcdserver: no leader");
+        etcd.gateway.readiness = Readiness.READY;
+        assertThat(listUsers(token)).isEqualTo("no error");
+        assertThat(listUsers(token + "x")).isEqualTo(INVALID_TOKEN);
+    }
+
+    @Test
+    void aTokenOfAClusterThatRefusesWrites_outlastsTheClustersKey_butNotAuthEnable()
+            throws InterruptedException {
+        etcd.sql.put("postgres", ScramSecret.of("p").text(), true);
+        var full = new ProposalFailure.Refused(ProposalFailure.Reason.DISK_FULL, null);
+        etcd.gateway.next(new FakeGateway.Fate.IsLost(full));
+
+        var token = token("postgres", "p");
+
+        etcd.services.syncUsers();
+        assertThat(etcd.gateway.entries).hasValue(1);
+        assertThat(listUsers(token)).isEqualTo("no error");
+        var admin = as(token, etcd.auth());
+        var _ =
+                admin.userAdd(
+                        AuthUserAddRequest.newBuilder().setName("root").setPassword("pw").build());
+        grant(admin, "root", "root");
+        var _ = admin.authEnable(AuthEnableRequest.getDefaultInstance());
+        assertThat(listUsers(token)).isEqualTo(INVALID_TOKEN);
+    }
+
+    private String listUsers(String token) {
+        return error(
+                () -> as(token, etcd.auth()).userList(AuthUserListRequest.getDefaultInstance()));
     }
 
     @Test
@@ -393,8 +434,7 @@ class AuthServiceTest {
         grant(root, "al", "root");
         var token = token("al", "x");
         etcd.sql.put("al", ScramSecret.of("y").text(), false);
-        assertThat(error(() -> as(token, etcd.kv()).put(put("a"))))
-                .isEqualTo("16 etcdserver: invalid auth token");
+        assertThat(error(() -> as(token, etcd.kv()).put(put("a")))).isEqualTo(INVALID_TOKEN);
         var _ = as(token("al", "y"), etcd.kv()).put(put("a"));
 
         var _ = root.userChangePassword(password("al", "z"));

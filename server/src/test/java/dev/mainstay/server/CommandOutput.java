@@ -1,0 +1,32 @@
+package dev.mainstay.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.server.cli.Cli;
+import dev.mainstay.server.cli.FakeNode;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+
+/// Runs a command of `mainstay` in the test's process, and collects what it prints.
+final class CommandOutput {
+
+    private CommandOutput() {}
+
+    /// Returns the command's output. Fails with that output if the command has another exit code.
+    static String of(int exitCode, String... arguments) {
+        var printed = new ByteArrayOutputStream();
+        var out = System.out;
+        var err = System.err;
+        System.setOut(new PrintStream(printed, true, UTF_8));
+        System.setErr(System.out);
+        try {
+            int actual = Cli.run(arguments, new FakeNode());
+            assertThat(actual).as("%s", printed.toString(UTF_8)).isEqualTo(exitCode);
+            return printed.toString(UTF_8);
+        } finally {
+            System.setOut(out);
+            System.setErr(err);
+        }
+    }
+}
