@@ -1,6 +1,7 @@
 package dev.mainstay.jepsen.checker;
 
 import dev.mainstay.jepsen.history.Op;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,7 @@ import java.util.regex.Pattern;
 record RecordedFault(
         String name, String description, List<String> targets, TimeSpan span, TimeSpan certain) {
 
+    private static final Duration SLOW_INJECTION = Duration.ofSeconds(1);
     private static final Pattern HARMLESS =
             Pattern.compile("(transfer|clock|archive|setting)/.*|port/reset");
     private static final Pattern SHOWN_BY_HEALTH =
@@ -57,6 +59,10 @@ record RecordedFault(
 
     @Override
     public String toString() {
-        return "%s %s (%s)".formatted(name, span, description);
+        var text = "%s %s (%s)".formatted(name, span, description);
+        // On a busy machine the suite can need many seconds to find the leader that it will hit.
+        return certain.from() - span.from() < SLOW_INJECTION.toNanos()
+                ? text
+                : text + ", whose injection took until " + TimeSpan.seconds(certain.from());
     }
 }

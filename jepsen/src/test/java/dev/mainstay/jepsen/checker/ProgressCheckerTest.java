@@ -34,6 +34,19 @@ class ProgressCheckerTest {
     }
 
     @Test
+    void aFinding_saysIfItsFaultMayHaveBegunLate() {
+        var span = new TimeSpan(9_000_000_000L, 45_000_000_000L);
+        var late = new TimeSpan(21_000_000_000L, span.to());
+
+        assertThat(new RecordedFault("slow/sync-two", "planted", List.of(), span, late))
+                .hasToString(
+                        "slow/sync-two from 9.0 s to 45.0 s (planted), whose injection took until"
+                                + " 21.0 s");
+        assertThat(new RecordedFault("slow/sync-two", "planted", List.of(), span, span))
+                .hasToString("slow/sync-two from 9.0 s to 45.0 s (planted)");
+    }
+
+    @Test
     void aWait_isExcused_onAnImpairedNodeOrWithoutAHealthyMajority() {
         assertThat(names(waiting(3, 10, 30).fault("slow/sync-one", 5, 30, 0))).isEmpty();
         assertThat(names(waiting(3, 10, 30).fault("slow/sync-two", 5, 30, 1, 2))).isEmpty();
