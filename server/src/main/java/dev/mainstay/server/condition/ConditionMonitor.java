@@ -313,6 +313,11 @@ public final class ConditionMonitor implements MemberConditions, AutoCloseable {
     }
 
     @Override
+    public boolean isSelfStarved() {
+        return pauses.isStarved();
+    }
+
+    @Override
     public boolean isUnreliable(MemberId member) {
         return assessment.unreliable().contains(member);
     }

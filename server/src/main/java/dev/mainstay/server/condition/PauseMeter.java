@@ -14,6 +14,13 @@ final class PauseMeter implements AutoCloseable {
 
     private static final long WINDOW_MILLIS = 1_000;
 
+    /// From this share of pauses on, the process counts as starved of processors.
+    private static final int STARVED_PERCENT = 5;
+
+    /// The starvation counts for this many further windows. Admission control relieves a starved
+    /// node, and the pauses would return as soon as the relief ended.
+    private static final int STARVED_WINDOWS = 10;
+
     /// The percentages of the last windows, as a ring. A single pause, however long, fills only one
     /// window. The meter's thread only, as are the next three fields.
     private final int[] windows = new int[3];
@@ -22,10 +29,11 @@ final class PauseMeter implements AutoCloseable {
     private long elapsedMillis;
     private long pausedMillis;
 
-    /// Written by the meter's thread, as is the next field.
+    /// Written by the meter's thread, as are the next two fields.
     private volatile int percent;
 
     private volatile long longestMillis;
+    private volatile int starvedWindowsLeft;
 
     private final Thread thread =
             Thread.ofPlatform().name("pause-meter").daemon().unstarted(this::run);
@@ -62,12 +70,22 @@ final class PauseMeter implements AutoCloseable {
             elapsedMillis = 0;
             pausedMillis = 0;
             percent = Arrays.stream(windows).sorted().toArray()[windows.length / 2];
+            starvedWindowsLeft =
+                    percent >= STARVED_PERCENT
+                            ? STARVED_WINDOWS
+                            : Math.max(0, starvedWindowsLeft - 1);
         }
     }
 
     /// Returns the median of the last seconds. Any thread.
     int percent() {
         return percent;
+    }
+
+    /// Returns whether this process has lately waited long for a processor, again and again. Any
+    /// thread.
+    boolean isStarved() {
+        return starvedWindowsLeft > 0;
     }
 
     /// Returns the longest recent pause, which fades within a few seconds. Any thread.

@@ -50,6 +50,12 @@ public interface MemberConditions {
         return false;
     }
 
+    /// Returns whether this node's threads have lately waited long for a processor, whatever the
+    /// condition of the other members.
+    default boolean isSelfStarved() {
+        return false;
+    }
+
     /// Returns whether `member` answers, but would be of no use in a majority: it is far slower
     /// than the others, its disk hangs, or new connections to it or from it fail.
     default boolean isUnreliable(MemberId member) {

@@ -91,6 +91,7 @@ public final class SqlServer implements AutoCloseable {
         this.grpc = grpc;
         grpc.open(sessions, port, gateway);
         this.upkeep = upkeep;
+        sessions.admission().watchStarvation(() -> gateway.conditions().isSelfStarved());
     }
 
     /// What SQL needs from the rest of the node, besides the gateway.

@@ -159,6 +159,33 @@ class AssessmentTest {
     }
 
     @Test
+    void repeatedPauses_countAsStarvationForTenSeconds_andOnePauseDoesNot() {
+        var meter = new PauseMeter();
+        meter.slept(10_000);
+        sleepFor(meter, 3, 0);
+        assertThat(meter.isStarved()).isFalse();
+
+        sleepFor(meter, 2, 100);
+        assertThat(meter.isStarved()).isTrue();
+
+        sleepFor(meter, 10, 0);
+        assertThat(meter.percent()).isZero();
+        assertThat(meter.isStarved()).isTrue();
+        sleepFor(meter, 1, 0);
+        assertThat(meter.isStarved()).isFalse();
+    }
+
+    /// Lets seconds pass, in each of which one sleep ends late by a multiple of 20 ms.
+    private static void sleepFor(PauseMeter meter, int seconds, int lateMillis) {
+        for (int second = 0; second < seconds; second++) {
+            meter.slept(20 + lateMillis);
+            for (int millis = 20 + lateMillis; millis < 1_000; millis += 20) {
+                meter.slept(20);
+            }
+        }
+    }
+
+    @Test
     void theLag_isTheAgeOfTheOldestCommitThatIsNotApplied() {
         var meter = new LagMeter();
         long second = 1_000_000_000;

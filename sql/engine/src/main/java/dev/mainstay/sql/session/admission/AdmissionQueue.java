@@ -8,9 +8,10 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// A fixed number of slots, and the threads that wait for one. Thread-safe.
+/// A number of slots, and the threads that wait for one. Thread-safe.
 ///
 /// A semaphore would deadlock as soon as all its holders waited for a lock whose owner is in the
 /// queue, and every kind of wait would have to know of it. So a slot is only lent: while others
@@ -58,6 +59,7 @@ final class AdmissionQueue {
     }
 
     private final AtomicReferenceArray<@Nullable Ticket> slots;
+    private final IntSupplier limit;
     private final ScheduledExecutorService timer;
 
     /// Guarded by `this`, like the next four fields.
@@ -80,8 +82,11 @@ final class AdmissionQueue {
     /// the timer.
     private Deadline raisedUntil = Deadline.now();
 
-    AdmissionQueue(int size, ScheduledExecutorService timer) {
+    /// @param limit how many slots may be granted now, from 1 to `size`. When the limit falls, the
+    ///   holders of the further slots keep them until they leave
+    AdmissionQueue(int size, IntSupplier limit, ScheduledExecutorService timer) {
         this.slots = new AtomicReferenceArray<>(size);
+        this.limit = limit;
         this.timer = timer;
     }
 
@@ -127,9 +132,10 @@ final class AdmissionQueue {
     private boolean tryGrant(Ticket ticket) {
         ticket.grantedNanos = System.nanoTime();
         // Threads begin at different slots, so that they seldom share a cache line.
-        int first = (int) (ticket.holder.thread().threadId() % slots.length());
-        for (int i = 0; i < slots.length(); i++) {
-            int slot = (first + i) % slots.length();
+        int usable = limit.getAsInt();
+        int first = (int) (ticket.holder.thread().threadId() % usable);
+        for (int i = 0; i < usable; i++) {
+            int slot = (first + i) % usable;
             if (slots.get(slot) == null && slots.compareAndSet(slot, null, ticket)) {
                 ticket.slot = slot;
                 return true;

@@ -8,13 +8,15 @@ import java.util.ArrayList;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class AdmissionQueueTest {
 
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-    private final AdmissionQueue queue = new AdmissionQueue(1, timer);
+    private final AdmissionQueue queue = new AdmissionQueue(1, () -> 1, timer);
     private final CompletableFuture<Void> end = new CompletableFuture<>();
 
     @AfterEach
@@ -52,6 +54,29 @@ class AdmissionQueueTest {
 
         assertThat(queue.isHeldBy(other)).isTrue();
         assertThat(queue.waiting()).isEqualTo(15);
+    }
+
+    @Test
+    void aStarvedNode_admitsOneShortStatementMoreThanItHasProcessors_untilItRecovers() {
+        blockTimer();
+        var isStarved = new AtomicBoolean(true);
+        try (var control = new AdmissionControl(2, timer)) {
+            control.watchStarvation(isStarved::get);
+            var tickets = Stream.generate(Ticket::new).limit(20).toList();
+            var inTransaction = new Ticket();
+
+            tickets.forEach(ticket -> control.shortStatements.enter(ticket, false));
+            control.shortStatements.enter(inTransaction, true);
+            assertThat(tickets).filteredOn(Ticket::isGranted).hasSize(3);
+
+            control.shortStatements.leave(tickets.getFirst());
+            assertThat(inTransaction.isGranted()).isTrue();
+            assertThat(control.waiting()).isEqualTo(17);
+
+            isStarved.set(false);
+            control.shortStatements.leave(inTransaction);
+            assertThat(tickets).allMatch(Ticket::isGranted);
+        }
     }
 
     @Test
