@@ -435,6 +435,7 @@ public final class Node implements AutoCloseable {
         archiver.flush();
         core.log.close();
         core.links.close();
+        sqlDependencies.remoteSessions().close();
         threads.closeStorage();
         core.machine.close();
         threads.close();

@@ -1,9 +1,11 @@
 package dev.mainstay.server;
 
+import com.google.common.annotations.VisibleForTesting;
 import dev.mainstay.consensus.CannotStartException;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.transport.Halt;
+import dev.mainstay.statemachine.storage.StoreClosedException;
 import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.time.Duration;
@@ -39,7 +41,8 @@ final class NodeRunner implements AutoCloseable {
         return started.member();
     }
 
-    private synchronized void restart() {
+    @VisibleForTesting
+    synchronized void restart() {
         if (node != null) {
             lingersUntil = Deadline.in(LINGER);
             try {
@@ -53,7 +56,8 @@ final class NodeRunner implements AutoCloseable {
 
     /// Returns whether a thread has died only because the node that it worked for was just closed.
     boolean isLeftOver(Throwable failure) {
-        if (failure instanceof RejectedExecutionException) {
+        if (failure instanceof RejectedExecutionException
+                || failure instanceof StoreClosedException) {
             return isClosed || !lingersUntil.hasPassed();
         }
         return isClosed && failure instanceof IllegalStateException;

@@ -187,6 +187,7 @@ public final class LiveMember implements LocalGroup.Crew {
         timer.shutdownNow();
         storage.shutdownNow();
         loop.close();
+        remoteSessions.close();
         machine.close();
     }
 

@@ -27,7 +27,7 @@ final class NativeLifetime {
         int before = state.get();
         while (true) {
             if (before < 0) {
-                throw new IllegalStateException("the " + name + " is closed");
+                throw new StoreClosedException("the " + name + " is closed");
             }
             int seen = state.compareAndExchange(before, before + 1);
             if (seen == before) {

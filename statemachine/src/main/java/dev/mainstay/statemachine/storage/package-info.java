@@ -3,7 +3,7 @@
 /// checkpoints.
 ///
 /// - The interface: [ByteStore], [ByteReader], [ByteBatch], [ByteCursor], [ByteSnapshot],
-///   [ColumnFamily], [SortedRows], [StorageFailure].
+///   [ColumnFamily], [SortedRows], [StorageFailure], [StoreClosedException].
 /// - Bulk loads: [FileIngestion], [SortedFileWriter], [IngestJournal].
 /// - RocksDB: [RocksByteStore] and the other `Rocks…` classes, [NativeLifetime], [PerFamily],
 ///   [CompactionErrors], [CompactionDebt].

@@ -142,7 +142,7 @@ public final class MemoryByteStore implements ByteStore {
 
     private void checkOpen() {
         if (isClosed) {
-            throw new IllegalStateException("the store is closed");
+            throw new StoreClosedException("the store is closed");
         }
     }
 

@@ -7,6 +7,7 @@ import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -108,9 +109,9 @@ final class GrantedLease {
         return last == null ? Deadline.now() : promisedEnd;
     }
 
-    /// Watches the node, and returns when the lease is over.
-    void awaitEnd() {
-        while (!isOver) {
+    /// Watches the other node, and returns when the lease is over or this node stops.
+    void awaitEnd(BooleanSupplier isStopping) {
+        while (!isOver && !isStopping.getAsBoolean()) {
             var _ = Deadline.in(TICK).awaitUninterruptibly(TICK, () -> false);
             countTick();
             var node = last;

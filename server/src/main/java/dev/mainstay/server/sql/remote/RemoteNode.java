@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
@@ -63,6 +64,7 @@ final class RemoteNode {
     private final Service service;
     private final OutgoingMessages responses;
     private final Executor eventLoop;
+    private final ExecutorService leaseWatchers;
     private final LinkedBlockingQueue<Message> messages = new LinkedBlockingQueue<>();
 
     /// The messages that the stream's thread has not finished.
@@ -93,7 +95,8 @@ final class RemoteNode {
             RemoteNodeViews views,
             IncomingCall call,
             Map<TxnId, RemoteNode> byLease,
-            Executor eventLoop) {
+            Executor eventLoop,
+            ExecutorService leaseWatchers) {
         this.group = group;
         this.service = service;
         locks = new RemoteNodeLocks(service, this::recall);
@@ -101,6 +104,7 @@ final class RemoteNode {
         this.call = call;
         this.byLease = byLease;
         this.eventLoop = eventLoop;
+        this.leaseWatchers = leaseWatchers;
         responses = new OutgoingMessages(eventLoop);
         responses.attach(call::send);
         Thread.ofVirtual().name("sql-remote-node").start(this::run);
@@ -262,12 +266,16 @@ final class RemoteNode {
         var granted = new GrantedLease(id, service.log(), locks);
         lease = granted;
         byLease.put(id, this);
-        Thread.ofVirtual()
-                .name("sql-lock-lease")
-                .start(() -> {
-                    granted.awaitEnd();
-                    end(Status.DEADLINE_EXCEEDED);
-                });
+        try {
+            leaseWatchers.execute(() -> {
+                granted.awaitEnd(leaseWatchers::isShutdown);
+                end(Status.DEADLINE_EXCEEDED);
+            });
+        } catch (RejectedExecutionException _) {
+            // This node has stopped, so it grants no lease.
+            var _ = granted.end();
+            end(Status.UNAVAILABLE);
+        }
         return granted;
     }
 

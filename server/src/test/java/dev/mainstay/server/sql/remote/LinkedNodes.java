@@ -50,15 +50,18 @@ final class LinkedNodes implements LeaderLink.LocalStore, RemoteSessionService.L
     /// Counts the releases that have reached the leader.
     final AtomicInteger releases = new AtomicInteger();
 
+    /// Counts how often the leader has asked whether the follower is slow.
+    final AtomicInteger slowChecks = new AtomicInteger();
+
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
 
     private final ExecutorService leaderLoop = Executors.newSingleThreadExecutor();
     private final ExecutorService followerLoop = Executors.newSingleThreadExecutor();
+    final RemoteSessionService remoteSessions = new RemoteSessionService(7, leaderLoop);
     private final Server server;
     private final ManagedChannel channel;
 
     LinkedNodes() {
-        var remoteSessions = new RemoteSessionService(7, leaderLoop);
         remoteSessions.open(
                 new RemoteSessionService.Service(
                         leader.lockOwners(),
@@ -137,6 +140,7 @@ final class LinkedNodes implements LeaderLink.LocalStore, RemoteSessionService.L
 
     @Override
     public boolean isSlow(String member) {
+        slowChecks.incrementAndGet();
         return isFollowerSlow;
     }
 
