@@ -17,8 +17,8 @@ final class PauseMeter implements AutoCloseable {
     /// From this share of pauses on, the process counts as starved of processors.
     private static final int STARVED_PERCENT = 5;
 
-    /// The starvation counts for this many further windows. Admission control relieves a starved
-    /// node, and the pauses would return as soon as the relief ended.
+    /// The starvation counts for this many further windows. A starved node admits fewer statements,
+    /// and its pauses would return as soon as it admitted more again.
     private static final int STARVED_WINDOWS = 10;
 
     /// The percentages of the last windows, as a ring. A single pause, however long, fills only one

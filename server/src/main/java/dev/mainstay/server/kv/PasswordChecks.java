@@ -32,7 +32,7 @@ final class PasswordChecks {
             accounts = accountStore.newestWithin(MAJORITY_WAIT);
         } catch (Rejection noMajority) {
             // This node's own accounts may accept a password, so that `status` and `backup` still
-            // work. They never reject a password, which may be newer than they are.
+            // work. The accounts may be stale, so a mismatch does not prove a wrong password.
             var local = accountStore.local();
             if (isRight(local, name, password)) {
                 requirePasswordLogin(local, name);

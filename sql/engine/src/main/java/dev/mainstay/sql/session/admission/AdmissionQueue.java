@@ -83,7 +83,7 @@ final class AdmissionQueue {
     private Deadline raisedUntil = Deadline.now();
 
     /// @param limit how many slots may be granted now, from 1 to `size`. When the limit falls, the
-    ///   holders of the further slots keep them until they leave
+    ///   statements that are already admitted keep their slots
     AdmissionQueue(int size, IntSupplier limit, ScheduledExecutorService timer) {
         this.slots = new AtomicReferenceArray<>(size);
         this.limit = limit;
