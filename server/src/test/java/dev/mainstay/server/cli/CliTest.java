@@ -81,7 +81,8 @@ class CliTest {
     void initIsForTheFirstStartOnly(@TempDir Path folder) throws IOException {
         var config = folder.resolve("n1.conf");
         Files.writeString(
-                config, "node.name = n1\nnode.directory = data\nlisten.sql_port = 17440\n");
+                config,
+                "node.name = n1\nnode.directory = data\nlisten.sql_port = " + FreePorts.block(4));
         Files.createDirectory(folder.resolve("data"));
         Files.writeString(
                 folder.resolve("data/identity"),
