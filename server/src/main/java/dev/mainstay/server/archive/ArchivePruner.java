@@ -33,9 +33,9 @@ import org.slf4j.LoggerFactory;
 /// raises the generation before it deletes files of base backups, and [BackupUpload] never uses
 /// their names again.
 ///
-/// The newest whole base backup from before the retention period stays, with everything after it.
-/// Base backups are deleted first, so that an interrupted run leaves none that lacks its files or
-/// log.
+/// The newest whole and confirmed base backup from before the retention period stays, with
+/// everything after it. Base backups are deleted first, so that an interrupted run leaves none that
+/// lacks its files or log.
 final class ArchivePruner {
     private static final Logger LOG = LoggerFactory.getLogger(ArchivePruner.class);
     private static final long PERIOD_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
@@ -202,6 +202,7 @@ final class ArchivePruner {
         var start =
                 timeline.whole(backups).stream()
                         .filter(backup -> backup.at().micros() <= horizonMicros)
+                        .filter(backup -> state.isConfirmed(timeline, backup))
                         .reduce((_, later) -> later);
         int first = start.map(backups::indexOf).orElse(0);
         backups.subList(0, first).forEach(backup -> obsolete.add(backup.name()));

@@ -3,6 +3,8 @@ package dev.mainstay.server.archive;
 import com.google.gson.Gson;
 import dev.mainstay.consensus.CommittedEntry;
 import dev.mainstay.consensus.MemberId;
+import dev.mainstay.server.archive.folder.ArchiveFolder;
+import dev.mainstay.server.archive.folder.BaseBackup;
 import dev.mainstay.server.gateway.FormatGate;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Outcome;
@@ -44,6 +46,9 @@ final class ArchiveState {
 
     /// Counts the prunings that have deleted files of base backups.
     private static final String GENERATION = "archive.generation";
+
+    /// Each names a manifest that is not known to have reached the archive while its request stood.
+    private static final String UNCONFIRMED = "archive.unconfirmed.";
 
     /// Holds the LSN up to which `pg_switch_wal` wants the log archived.
     private static final String SWITCH = "archive.switch";
@@ -93,6 +98,7 @@ final class ArchiveState {
                                         && (put.name().equals(STATUS)
                                                 || put.name().equals(VERIFICATION)
                                                 || put.name().equals(GENERATION)
+                                                || put.name().startsWith(UNCONFIRMED)
                                                 || put.name().startsWith(REPORT)));
     }
 
@@ -162,6 +168,27 @@ final class ArchiveState {
 
     private static long parseGeneration(byte @Nullable [] stored) {
         return stored == null ? 0 : Long.parseLong(text(stored));
+    }
+
+    /// Records that a base backup's manifest is about to be written, and may arrive late. Does
+    /// nothing until an upgrade from release 0.4 is finished.
+    void markUnconfirmed(ArchiveFolder timeline, BaseBackup backup) throws IOException {
+        if (new FormatGate(gateway).allows(Feature.ARCHIVE_GENERATIONS)) {
+            write(UNCONFIRMED + timeline.path(backup.name()), "true", null);
+        }
+    }
+
+    /// Records that a base backup's manifest was in the archive while its request still stood.
+    void confirm(ArchiveFolder timeline, BaseBackup backup) throws IOException {
+        if (!isConfirmed(timeline, backup)) {
+            write(UNCONFIRMED + timeline.path(backup.name()), null, null);
+        }
+    }
+
+    /// Returns false if a pruner may have missed the base backup's manifest. Deletions of the files
+    /// that the manifest lists may then be on their way.
+    boolean isConfirmed(ArchiveFolder timeline, BaseBackup backup) {
+        return read(UNCONFIRMED + timeline.path(backup.name())) == null;
     }
 
     /// Returns a member's report about a timeline, which is blank if it has made none.

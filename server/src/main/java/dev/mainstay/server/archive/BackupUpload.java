@@ -4,6 +4,7 @@ import dev.mainstay.consensus.DurableFiles;
 import dev.mainstay.server.archive.folder.ArchiveFolder;
 import dev.mainstay.server.archive.folder.BackupManifest;
 import dev.mainstay.server.archive.folder.BackupManifest.StateFile;
+import dev.mainstay.server.archive.folder.BaseBackup;
 import dev.mainstay.server.archive.folder.StateDigest;
 import dev.mainstay.server.archive.store.ArchiveFiles;
 import dev.mainstay.server.archive.store.DamagedFileException;
@@ -34,8 +35,9 @@ import org.slf4j.LoggerFactory;
 /// A file that the archive has is read back before it is reused. Otherwise one damaged file would
 /// spoil every base backup for as long as RocksDB keeps that file.
 ///
-/// A name is used only if a manifest lists it, or if it is of the current generation. The
-/// [ArchivePruner]'s deletion of any other name may still be on its way.
+/// A name is used only if a confirmed manifest lists it, or if it is of the current generation. The
+/// [ArchivePruner]'s deletion of any other name may still be on its way. A manifest is confirmed if
+/// it was in the archive while its request stood, so that no pruner can have missed it.
 ///
 /// The checkpoint's hard links keep files that RocksDB has replaced since. So the upload gives up
 /// when the disk is nearly full.
@@ -83,15 +85,32 @@ final class BackupUpload {
             }
             var paced = new PacedTransfer(bytesPerSecond, monitor, () -> requireWanted(request));
             var files = upload(timeline, paths, paced);
+            var backup = new BaseBackup(digest.point());
+            state.markUnconfirmed(timeline, backup);
             // Nothing is pruned while the request stands, so the reused files are still there.
             state.awaitStrict();
             requireWanted(request);
-            var backup =
+            var _ =
                     timeline.write(
                             new BackupManifest(digest, gateway.status().self().name(), files));
+            confirm(timeline, backup, request);
             LOG.info("has archived the base backup {}", timeline.path(backup.name()));
         } finally {
             DurableFiles.deleteTree(image);
+        }
+    }
+
+    /// Does not fail the base backup, because a restore can use an unconfirmed one too.
+    private void confirm(ArchiveFolder timeline, BaseBackup backup, long request) {
+        try {
+            state.awaitStrict();
+            requireWanted(request);
+            state.confirm(timeline, backup);
+        } catch (IOException e) {
+            LOG.info(
+                    "later base backups will not rely on {}: {}",
+                    backup.name(),
+                    ArchiveTask.describe(e));
         }
     }
 
@@ -134,10 +153,13 @@ final class BackupUpload {
         return files;
     }
 
-    /// Returns the names in the timeline's manifests, by the part that their content gives.
-    private static Map<String, String> listedNames(ArchiveFolder timeline) throws IOException {
+    /// Returns the names in the confirmed manifests, by the part that their content gives.
+    private Map<String, String> listedNames(ArchiveFolder timeline) throws IOException {
         var names = new HashMap<String, String>();
         for (var backup : timeline.backups()) {
+            if (!state.isConfirmed(timeline, backup)) {
+                continue;
+            }
             try {
                 for (var file : timeline.read(backup).files()) {
                     names.put(ArchiveFiles.contentPart(file.hash()), file.hash());

@@ -29,9 +29,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -168,6 +170,66 @@ class LeaderArchiverTest implements RecoveryProgress {
 
         assertThat(own.read(own.backups().getLast()).files()).isNotEmpty();
         assertThat(own.whole(own.backups())).contains(own.backups().getLast());
+    }
+
+    /// Has the member freeze just before it writes a manifest, while a leader prunes the uploaded
+    /// files. Returns the files whose deletions are still on their way.
+    private Set<Path> writeLateManifest(ArchiveFolder own) throws IOException {
+        cluster.raiseFormat();
+        clock.addAndGet(40_000_000);
+        cluster.commit(random);
+        cluster.runLeader();
+        var contents = folder.resolve("archive").resolve(own.path(BackupManifest.CONTENTS));
+        var deleted = new HashMap<Path, byte[]>();
+        cluster.beforeManifest(() -> {
+            for (var hash : own.contents().keySet()) {
+                deleted.put(contents.resolve(hash), Files.readAllBytes(contents.resolve(hash)));
+            }
+            cluster.withdrawRequest();
+            cluster.elect();
+            cluster.runLeader();
+            deleted.keySet().removeIf(Files::exists);
+            for (var file : deleted.entrySet()) {
+                Files.write(file.getKey(), file.getValue());
+            }
+        });
+        cluster.runMember();
+        assertThat(deleted).isNotEmpty();
+        assertThat(own.whole(own.backups())).hasSize(2);
+        return deleted.keySet();
+    }
+
+    @Test
+    void aBaseBackup_staysWhole_ifAnEarlierManifestAndDeletionsAreBothLate() throws IOException {
+        var own = new ArchiveFolder(files, cluster.status().timeline());
+        var deleted = writeLateManifest(own);
+        var late = own.backups().getLast();
+
+        backUp();
+        for (var file : deleted) {
+            Files.deleteIfExists(file);
+        }
+
+        assertThat(own.backups().getLast()).isNotEqualTo(late);
+        assertThat(own.whole(own.backups())).contains(own.backups().getLast());
+    }
+
+    @Test
+    void aLateManifest_doesNotReplaceAnOlderBaseBackup() throws IOException {
+        var own = new ArchiveFolder(files, cluster.status().timeline());
+        var first = own.backups().getFirst();
+        var _ = writeLateManifest(own);
+
+        cluster.withdrawRequest();
+        clock.addAndGet(40_000_000);
+        cluster.commit(random);
+        cluster.elect();
+        cluster.runLeader();
+        assertThat(own.whole(own.backups())).contains(first);
+
+        backUp();
+        backUp();
+        assertThat(own.backups()).doesNotContain(first);
     }
 
     @Test

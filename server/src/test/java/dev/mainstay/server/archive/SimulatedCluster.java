@@ -383,6 +383,18 @@ final class SimulatedCluster implements AutoCloseable {
         interruptions.put("whenStrict", work);
     }
 
+    /// Runs `work` when the member has last checked its request, and not yet written the manifest.
+    void beforeManifest(Work work) {
+        whileAwaitingMajority(
+                () -> whileAwaitingMajority(() -> interruptions.put("isDiverged", work)));
+    }
+
+    /// Ends the request for a base backup, as the leader does if the member is silent.
+    void withdrawRequest() throws IOException {
+        var withdrawn = ArchiveStatus.Backup.NONE.withRequest(status().backup().request());
+        state.update(term, status -> status.with(withdrawn));
+    }
+
     void raiseFormat() {
         var text = FormatGate.text(Feature.NEWEST_FORMAT).getBytes(StandardCharsets.UTF_8);
         var _ = write(new Command.PutSetting(newId(), revision(), FormatGate.GROUP, text, null));
