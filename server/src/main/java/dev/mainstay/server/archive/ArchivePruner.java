@@ -93,7 +93,12 @@ final class ArchivePruner {
                             start,
                             RetentionPeriod.startByCorrectedClock(listing, settings.retention()));
             if (horizon.isPresent()) {
-                findOldTimeline(timeline, settings, start);
+                // An unconfirmed base backup may yet lose files, so it cannot replace a timeline.
+                if (listing.backups().stream()
+                        .filter(backup -> backup.at().micros() <= start)
+                        .allMatch(backup -> state.isConfirmed(timeline, backup))) {
+                    findOldTimeline(timeline, settings, start);
+                }
                 findObsolete(timeline, listing, horizon.getAsLong());
             }
             if (!obsolete.isEmpty() && !state.invalidateLateRequests(term, beforeListing)) {
@@ -198,14 +203,20 @@ final class ArchivePruner {
         if (backups.isEmpty()) {
             return;
         }
+        var whole = timeline.whole(backups);
         // Without an old base backup, the log before the first one may continue the parent's.
         var start =
-                timeline.whole(backups).stream()
+                whole.stream()
                         .filter(backup -> backup.at().micros() <= horizonMicros)
                         .filter(backup -> state.isConfirmed(timeline, backup))
                         .reduce((_, later) -> later);
         int first = start.map(backups::indexOf).orElse(0);
         backups.subList(0, first).forEach(backup -> obsolete.add(backup.name()));
+        // A manifest that arrived after its files were pruned would fail every verification.
+        backups.stream()
+                .skip(first)
+                .filter(backup -> !whole.contains(backup) && !state.isConfirmed(timeline, backup))
+                .forEach(backup -> obsolete.add(backup.name()));
         if (start.isPresent()) {
             findLogBefore(timeline, listing, start.get().at());
         }

@@ -186,7 +186,8 @@ final class ArchiveState {
     }
 
     /// Returns false if a pruner may have missed the base backup's manifest. Deletions of the files
-    /// that the manifest lists may then be on their way.
+    /// that the manifest lists may then be on their way. Manifests from before format 5 have no
+    /// mark, and count as confirmed.
     boolean isConfirmed(ArchiveFolder timeline, BaseBackup backup) {
         return read(UNCONFIRMED + timeline.path(backup.name())) == null;
     }

@@ -40,7 +40,7 @@ final class BackupScheduler {
     private final ArchiveFolder timeline;
     private final long term;
 
-    /// The newest base backup, if it is whole and the log continues from it.
+    /// The newest base backup, if it is whole and confirmed, and the log continues from it.
     private @Nullable BaseBackup usable;
 
     private Deadline nextReview = Deadline.now();
@@ -143,7 +143,7 @@ final class BackupScheduler {
                 newest != null
                         && windows.getLast().newest().index() >= archivedIndex
                         && timeline.listWhole().backups().contains(newest);
-        usable = isUsable ? newest : null;
+        usable = newest != null && isUsable && state.isConfirmed(timeline, newest) ? newest : null;
         long micros = newest == null ? 0 : newest.at().micros();
         state.update(
                 term,

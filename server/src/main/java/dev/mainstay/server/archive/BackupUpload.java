@@ -100,7 +100,7 @@ final class BackupUpload {
         }
     }
 
-    /// Does not fail the base backup, because a restore can use an unconfirmed one too.
+    /// A failure is only logged, because the leader replaces an unconfirmed base backup.
     private void confirm(ArchiveFolder timeline, BaseBackup backup, long request) {
         try {
             state.awaitStrict();
@@ -108,7 +108,7 @@ final class BackupUpload {
             state.confirm(timeline, backup);
         } catch (IOException e) {
             LOG.info(
-                    "later base backups will not rely on {}: {}",
+                    "the leader will replace the base backup {}, which may lack files: {}",
                     backup.name(),
                     ArchiveTask.describe(e));
         }

@@ -233,6 +233,34 @@ class LeaderArchiverTest implements RecoveryProgress {
     }
 
     @Test
+    void aLateManifest_isPruned_onceItLacksAFile() throws IOException {
+        var own = new ArchiveFolder(files, cluster.status().timeline());
+        var first = own.backups().getFirst();
+        for (var file : writeLateManifest(own)) {
+            Files.delete(file);
+        }
+
+        cluster.withdrawRequest();
+        cluster.elect();
+        cluster.runLeader();
+
+        assertThat(own.backups()).containsExactly(first);
+        new ArchiveVerification(own, folder.resolve("scratch"), this).run();
+    }
+
+    @Test
+    void aLateManifest_doesNotPutOffTheNextBaseBackup() throws IOException {
+        var own = new ArchiveFolder(files, cluster.status().timeline());
+        var _ = writeLateManifest(own);
+
+        cluster.withdrawRequest();
+        cluster.elect();
+        cluster.runLeader();
+
+        assertThat(cluster.status().backup().isPending()).isTrue();
+    }
+
+    @Test
     void aBaseBackup_reusesTheFilesOfEarlierGenerations_andVerifies() throws IOException {
         cluster.raiseFormat();
         var own = new ArchiveFolder(files, cluster.status().timeline());
