@@ -28,6 +28,10 @@ final class GrantedLease {
     /// its lease ends.
     private static final int SUSPECT_TICKS = 8;
 
+    /// A node that was told of its eviction gets so many ticks to give up its locks. Its answer
+    /// takes the network for which it may have been evicted, and can be lost.
+    private static final int SURRENDER_TICKS = 8;
+
     /// A slow node may keep a session of another node waiting for this time.
     private static final Duration TOLERATED_WAIT = Duration.ofMillis(500);
 
@@ -42,11 +46,14 @@ final class GrantedLease {
     /// Belongs to the thread of [#awaitEnd].
     private long slowTicks;
 
-    /// Guarded by `this`, like the next three fields.
+    /// Guarded by `this`, like the next four fields.
     private long silentTicks;
 
     /// The silent ticks since the last reply. A node stops asking while it gets no replies.
     private long unexplainedTicks;
+
+    /// The ticks since a renewal was last refused for the eviction; -1 before the first refusal.
+    private long refusedTicks = -1;
 
     private Future<?> lastReply = CompletableFuture.completedFuture(true);
 
@@ -74,7 +81,9 @@ final class GrantedLease {
         if (isOver) {
             throw new LostException();
         }
-        if (!isEvicted) {
+        if (isEvicted) {
+            refusedTicks = 0;
+        } else {
             last = request;
             silentTicks = 0;
             unexplainedTicks = 0;
@@ -123,6 +132,9 @@ final class GrantedLease {
 
     private synchronized void countTick() {
         unexplainedTicks = lastReply.isDone() ? unexplainedTicks + 1 : 0;
+        if (refusedTicks >= 0 && lastReply.isDone() && ++refusedTicks > SURRENDER_TICKS) {
+            isOver = true;
+        }
         if (++silentTicks > LockLease.WAIT.dividedBy(TICK) && !isOver) {
             assert promisedEnd.hasPassed() : "a lease ends " + promisedEnd.remaining() + " early";
             isOver = true;

@@ -283,6 +283,25 @@ class LinkFaultsTest {
         assertThat(there.ask("commit")).contains("! 40001");
     }
 
+    /// The advisory lock shows that the row was freed before the lease had run out.
+    @Test
+    void anEvictedNode_whoseAnswerIsLost_keepsOnlyAdvisoryLocksUntilItsLeaseEnds() {
+        try (var holder = follower.connect()) {
+            holder.ask("set ha.route = leader");
+            holder.ask(LOCK);
+            nodes.isNetworkSlow = true;
+            nodes.network.losesEnds = true;
+            assertThat(there.ask("begin; " + BUMP)).contains("UPDATE 1");
+
+            assertThat(here.ask(BUMP)).startsWith("UPDATE 1");
+            assertThat(there.ask("commit")).contains("! 40001");
+            assertThat(here.ask(TRY)).startsWith("f");
+            Await.until("the lock is free", () -> here.ask(TRY).startsWith("t"));
+        } finally {
+            nodes.network.losesEnds = false;
+        }
+    }
+
     private void assertEvictionBehindAHolder() {
         try (var other = leader.connect()) {
             other.ask("begin; " + BUMP);
