@@ -75,16 +75,18 @@ final class RocksByteStoreTest extends ByteStoreContract {
 
     @Test
     void sizeOf_rowsInMemory_ignoresLargeValuesElsewhere() {
+        // RocksDB counts so few rows exactly. It estimates a larger count from the random levels of
+        // its skip list, which no test can seed.
         try (var batch = store.newBatch()) {
-            for (int i = 0; i < 500; i++) {
-                batch.put(ColumnFamily.CURRENT, bytes("key" + i), new byte[200]);
+            for (int i = 0; i < 9; i++) {
+                batch.put(ColumnFamily.CURRENT, bytes("key" + i), new byte[10_000]);
             }
             batch.put(ColumnFamily.CURRENT, bytes("large"), new byte[900_000]);
             store.write(batch);
         }
 
         assertThat(store.sizeOf(ColumnFamily.CURRENT, bytes("key"), bytes("kez")))
-                .isBetween(60_000L, 300_000L);
+                .isBetween(90_000L, 91_000L);
     }
 
     @Test
