@@ -13,7 +13,7 @@
   <version>1</version>
   <properties>
     <java.version>17</java.version>
-    <mainstay.version>0.5.0</mainstay.version>
+    <mainstay.version>0.6.0</mainstay.version>
   </properties>
   <dependencies>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-data-jpa</artifactId></dependency>

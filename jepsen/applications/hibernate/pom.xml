@@ -3,7 +3,7 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <parent>
-    <groupId>dev.mainstay</groupId><artifactId>parent</artifactId><version>0.5.0</version>
+    <groupId>dev.mainstay</groupId><artifactId>parent</artifactId><version>0.6.0</version>
     <relativePath>../../../pom.xml</relativePath>
   </parent>
   <artifactId>hibernate-scenario</artifactId>

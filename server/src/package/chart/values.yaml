@@ -1,5 +1,5 @@
 # The image that server/src/package/Dockerfile builds, with its registry and tag.
-image: mainstay:0.5.0
+image: mainstay:0.6.0
 imagePullSecrets: []
 
 # The number of nodes. Before you lower it, remove the members: see docs/kubernetes.md.

@@ -33,7 +33,7 @@ public enum Feature {
 
     /// The newest format that this build reads. A new feature takes this number until a build with
     /// it is released; the first feature after a release raises it.
-    public static final int NEWEST_FORMAT = 5;
+    public static final int NEWEST_FORMAT = 6;
 
     private final int format;
     private final String description;
