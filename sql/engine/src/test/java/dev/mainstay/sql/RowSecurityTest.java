@@ -189,4 +189,60 @@ class RowSecurityTest {
 
         assertThat(ask("select k from t where 4 / (k - 5) < 0")).isEqualTo("1");
     }
+
+    /// Returns the estimated and the counted rows of a plan, and what the scans have fetched.
+    private List<String> figures(String query) {
+        var plan =
+                ask(
+                        """
+                        begin; explain (analyze, timing off, summary off) %s;
+                        select seq_tup_read, idx_tup_fetch from pg_stat_xact_user_tables
+                          where relname = 'notes';
+                        rollback\
+                        """
+                                .formatted(query));
+        assertThat(plan).doesNotContain("! ");
+        return plan.lines()
+                .filter(line -> !line.matches(" *(Filter|Order By|Sort Key): .*"))
+                .toList();
+    }
+
+    @Test
+    void explain_saysNothingAboutTheValuesOfHiddenRows() {
+        run(
+                """
+                create extension pg_trgm; create extension vector;
+                create table notes (k int primary key, tenant int, body text, n numeric, tags int[], v vector(2));
+                insert into notes select i, 1, md5(i::text), 100 + i, array[100 + i], array[i, 0]
+                  from generate_series(1, 300) i;
+                insert into notes select i, 2, 'merger', 7, '{7}', '[1, -0.5]' from generate_series(301, 340) i;
+                create index on notes (body text_pattern_ops); create index on notes (upper(body));
+                create index on notes (n); create index on notes (k) where body like '%erge%';
+                create index on notes using gin (body gin_trgm_ops); create index on notes using gin (tags);
+                create index on notes using hnsw (v vector_l2_ops);
+                create statistics on body, n from notes; analyze notes; grant select on notes to ann;
+                alter table notes enable row level security; create policy p on notes using (tenant = 1);
+                set role ann; set enable_seqscan = off; set enable_sort = off\
+                """);
+
+        for (var probe :
+                List.of(
+                        List.of("where body like '%s%%'", "merg", "picn"),
+                        List.of("where body like '%%%s%%'", "erge", "icni"),
+                        List.of("where body ~ '%s'", "erge", "icni"),
+                        List.of("where upper(body) = '%s'", "MERGER", "PICNIC"),
+                        List.of("where n = %s", "7", "8"),
+                        List.of("where n in (%s, 9)", "7", "8"),
+                        List.of("where n < %s", "8", "6"),
+                        List.of("where n = %s and body = 'merger'", "7", "8"),
+                        List.of("where k = 1 or tags @> '{%s}'", "7", "8"),
+                        List.of("order by v <-> '[1, %s]' limit 2", "-0.5", "50"))) {
+            var query = "select k from notes " + probe.getFirst();
+            assertThat(figures(query.formatted(probe.get(1))))
+                    .as(query)
+                    .isEqualTo(figures(query.formatted(probe.get(2))));
+        }
+        assertThat(ask("explain select k from notes order by v <-> '[1, 1]' limit 2"))
+                .contains("notes_v_idx");
+    }
 }

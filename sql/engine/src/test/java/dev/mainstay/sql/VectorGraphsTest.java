@@ -131,7 +131,9 @@ class VectorGraphsTest {
         run("create role reader; grant select on item to reader");
         run("create policy some_rows on item using (id % 40 = 3)");
         run("alter table item enable row level security; set role reader");
-        assertThat(assertExact("select id from item" + order + " limit 3 offset 2")).hasSize(3);
+        var query = "select id from item" + order + " limit 3 offset 2";
+        assertThat(run("explain " + query)).anyMatch(line -> line.contains("Order By:"));
+        assertThat(run(query)).hasSize(3).isEqualTo(exact(query));
     }
 
     @Test

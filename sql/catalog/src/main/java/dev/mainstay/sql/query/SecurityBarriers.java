@@ -1,14 +1,19 @@
 package dev.mainstay.sql.query;
 
+import dev.mainstay.sql.catalog.CatalogKeys;
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.seed.Seed;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// Enforces `security_barrier` views: a condition that could leak a row, by an error or otherwise,
-/// is evaluated only after the view's own conditions have accepted the row.
+/// PostgreSQL's rule for the rows that a policy or a `security_barrier` view hides: only a
+/// leakproof condition may see them. Any other could reveal a row by an error, a side effect, or
+/// the number of rows that an index finds for it. The counterpart is `contain_leaked_vars`.
 public final class SecurityBarriers {
 
     public static final String OPTION = "security_barrier";
@@ -24,46 +29,66 @@ public final class SecurityBarriers {
                         .collect(Collectors.toUnmodifiableSet());
     }
 
-    /// Returns true if the condition is leakproof, and so may run on rows that the view hides.
-    public static boolean isSafeBeforeBarrier(Expr condition) {
+    /// Returns whether a condition may run on the hidden rows of any of its tables.
+    public static boolean isLeakproof(Expr condition, CatalogView catalog) {
+        return isLeakproof(condition, _ -> true, catalog);
+    }
+
+    /// Returns whether a condition passes the columns of hidden rows only to leakproof functions.
+    ///
+    /// @param mayBeHidden tests whether a column may come from a hidden row
+    public static boolean isLeakproof(
+            Expr condition, Predicate<Expr.Var> mayBeHidden, CatalogView catalog) {
+        Predicate<Expr> readsRow =
+                part ->
+                        part instanceof Expr.Var column
+                                ? mayBeHidden.test(column)
+                                : part instanceof Expr.Slot || part instanceof Expr.SubLink;
         return !ExprTree.contains(
                 condition,
-                part -> !isLeakproof(part) && ExprTree.contains(part, SecurityBarriers::maySeeRow));
+                part -> !isLeakproofItself(part, catalog) && ExprTree.contains(part, readsRow));
     }
 
-    private static boolean maySeeRow(Expr part) {
-        return part instanceof Expr.Var
-                || part instanceof Expr.Slot
-                || part instanceof Expr.SubLink;
-    }
-
-    private static boolean isLeakproof(Expr part) {
+    private static boolean isLeakproofItself(Expr part, CatalogView catalog) {
         return switch (part) {
             case Expr.Var _,
                     Expr.Slot _,
                     Expr.Bool _,
                     Expr.NullTest _,
                     Expr.BooleanTest _,
-                    Expr.Relabel _ ->
+                    Expr.Relabel _,
+                    Expr.Collate _,
+                    Expr.Field _ ->
                     true;
-            case Expr.OperatorCall call -> Leakproof.FUNCTIONS.contains(call.function());
-            case Expr.ScalarArrayCall call -> Leakproof.FUNCTIONS.contains(call.function());
+            case Expr.OperatorCall _, Expr.ScalarArrayCall _, Expr.FunctionCall _ ->
+                    isLeakproof(ExprTree.function(part), catalog);
+            case Expr.RowCompare rows ->
+                    rows.operators().stream()
+                            .map(BuiltInOperators::of)
+                            .allMatch(operator ->
+                                    operator != null && isLeakproof(operator.function(), catalog));
             default -> false;
         };
+    }
+
+    private static boolean isLeakproof(int function, CatalogView catalog) {
+        var routine = CatalogKeys.isBuiltIn(function) ? null : catalog.routine(function);
+        return routine == null ? Leakproof.FUNCTIONS.contains(function) : routine.isLeakproof();
     }
 
     /// Combines a view's conditions with an outer condition into a list that is safe in any order
     /// of evaluation. A CASE guards whatever could leak; leakproof conditions also stay separate,
     /// so that indexes can use them.
-    public static List<Expr> addBehindBarrier(List<Expr> ofView, Expr condition) {
+    public static List<Expr> addBehindBarrier(
+            List<Expr> ofView, Expr condition, CatalogView catalog) {
         var all = new ArrayList<>(ofView);
-        if (ofView.isEmpty() || isSafeBeforeBarrier(condition)) {
+        if (ofView.isEmpty() || isLeakproof(condition, catalog)) {
             all.add(condition);
             return all;
         }
-        all.removeIf(part -> !isSafeBeforeBarrier(part));
+        all.removeIf(part -> !isLeakproof(part, catalog));
         if (condition instanceof Expr.Bool(var kind, var parts, _) && kind == Expr.BoolKind.AND) {
-            parts.stream().filter(SecurityBarriers::isSafeBeforeBarrier).forEach(all::add);
+            parts.stream().filter(part -> isLeakproof(part, catalog)).forEach(all::add);
         }
         var shown =
                 ofView.size() == 1

@@ -126,7 +126,10 @@ final class MergeAnalyzer {
                 UpdatableViews.open(scope.analysis, view.relation(), Command.MERGE, table.entry())
                         .conditions();
         var all =
-                condition == null ? shown : UpdatableViews.and(shown, view.isBarrier(), condition);
+                condition == null
+                        ? shown
+                        : UpdatableViews.and(
+                                shown, view.isBarrier(), condition, scope.analysis.catalog);
         return all.size() == 1 ? all.getFirst() : new Expr.Bool(Expr.BoolKind.AND, all, 0);
     }
 

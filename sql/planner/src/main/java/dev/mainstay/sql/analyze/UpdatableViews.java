@@ -1,5 +1,6 @@
 package dev.mainstay.sql.analyze;
 
+import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlErrors;
@@ -142,7 +143,8 @@ final class UpdatableViews {
                         : and(
                                 below.conditions(),
                                 below.isBarrier(),
-                                replace(query.where, source, 0, below.columns()));
+                                replace(query.where, source, 0, below.columns()),
+                                analysis.catalog);
         boolean isBarrier = below.isBarrier() || view.isOn(SecurityBarriers.OPTION);
         var inner = new ArrayList<>(below.innerViews());
         if (query.range.get(source - 1) instanceof RangeEntry.Subquery nested) {
@@ -226,9 +228,10 @@ final class UpdatableViews {
     }
 
     /// Adds a condition to the conditions of a view, behind its security barrier if it has one.
-    static List<Expr> and(List<Expr> ofView, boolean isBarrier, Expr condition) {
+    static List<Expr> and(
+            List<Expr> ofView, boolean isBarrier, Expr condition, CatalogView catalog) {
         if (isBarrier) {
-            return SecurityBarriers.addBehindBarrier(ofView, condition);
+            return SecurityBarriers.addBehindBarrier(ofView, condition, catalog);
         }
         var all = new ArrayList<>(ofView);
         all.add(condition);

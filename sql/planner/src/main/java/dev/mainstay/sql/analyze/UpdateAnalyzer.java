@@ -61,7 +61,11 @@ final class UpdateAnalyzer {
         var all =
                 condition == null
                         ? view.conditions()
-                        : UpdatableViews.and(view.conditions(), view.isBarrier(), condition);
+                        : UpdatableViews.and(
+                                view.conditions(),
+                                view.isBarrier(),
+                                condition,
+                                scope.analysis.catalog);
         return all.size() == 1 ? all.getFirst() : new Expr.Bool(Expr.BoolKind.AND, all, 0);
     }
 

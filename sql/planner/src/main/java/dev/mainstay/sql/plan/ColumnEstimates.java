@@ -41,7 +41,7 @@ final class ColumnEstimates {
         this.level = level;
         sampled = new SampledSelectivity(level.planning.context, this::column);
         tokens = new TokenSelectivity(level.planning.context);
-        combinations = new CombinationEstimates(level.planning.context);
+        combinations = new CombinationEstimates(level);
     }
 
     List<GroupEstimates.Keyed> statisticsObjects() {
@@ -83,6 +83,12 @@ final class ColumnEstimates {
             known = level.planning.context.statistics(relation);
         }
         return known == null ? null : known.column(column.attribute());
+    }
+
+    /// Returns whether a condition may be estimated from the values in statistics, which come from
+    /// hidden rows too. PostgreSQL's counterpart is `statistic_proc_security_check`.
+    boolean mayUseValues(Expr condition) {
+        return level.policies.maySeeHiddenRows(condition);
     }
 
     boolean hasStatistics(Expr expression) {

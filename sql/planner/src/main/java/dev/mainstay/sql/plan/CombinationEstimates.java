@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// combinations of values. PostgreSQL's counterpart is `statext_mcv_clauselist_selectivity`.
 final class CombinationEstimates {
 
-    private final PlanContext context;
+    private final QueryLevel level;
     private final Map<Trial, Optional<Match>> matches = new HashMap<>();
 
     private record Trial(int object, Expr firstKey, Expr condition) {}
@@ -25,8 +25,8 @@ final class CombinationEstimates {
     /// @param passing the positions of the combinations that pass the condition
     private record Match(int keys, BitSet passing) {}
 
-    CombinationEstimates(PlanContext context) {
-        this.context = context;
+    CombinationEstimates(QueryLevel level) {
+        this.level = level;
     }
 
     /// Removes the conditions that the objects cover, and returns the share of the rows that they
@@ -85,7 +85,7 @@ final class CombinationEstimates {
     }
 
     private Optional<Match> match(GroupEstimates.Keyed object, Expr condition) {
-        if (object.statistics().common().isEmpty()) {
+        if (object.statistics().common().isEmpty() || !level.policies.maySeeHiddenRows(condition)) {
             return Optional.empty();
         }
         var trial =
@@ -106,7 +106,7 @@ final class CombinationEstimates {
             var result =
                     keys[0] == 0 || ExprTree.contains(constant, CombinationEstimates::isUsersCall)
                             ? null
-                            : context.estimate(constant);
+                            : level.planning.context.estimate(constant);
             if (result == null) {
                 return Optional.empty();
             }

@@ -3,7 +3,6 @@ package dev.mainstay.sql.plan;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
-import dev.mainstay.sql.query.SecurityBarriers;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -29,7 +28,7 @@ final class Filters {
     /// Returns the AND of the conditions, or null if there are none. Cheap conditions come first,
     /// then user-defined functions by their COST, then correlated subqueries. Conditions of equal
     /// rank keep the written order. Only leakproof conditions precede those of a policy.
-    static @Nullable Expr of(List<Clause> clauses, SlotResolver resolver, CatalogView catalog) {
+    static @Nullable Expr of(List<Clause> clauses, SlotResolver resolver, QueryLevel level) {
         if (clauses.isEmpty()) {
             return null;
         }
@@ -39,18 +38,18 @@ final class Filters {
             double rank =
                     clause.isPolicy
                             ? POLICY
-                            : hasPolicy && isHarmless(clause.expression)
+                            : hasPolicy && isHarmless(clause.expression, level)
                                     ? POLICY - 1
-                                    : rank(clause.expression, catalog);
+                                    : rank(clause.expression, level.planning.context.catalog());
             ranked.add(new Ranked(resolver.apply(clause.expression), rank));
         }
         ranked.sort(Comparator.comparingDouble(Ranked::rank));
         return Simplifier.conjunction(ranked.stream().map(Ranked::condition).toList());
     }
 
-    private static boolean isHarmless(Expr condition) {
-        return SecurityBarriers.isSafeBeforeBarrier(condition)
-                && !ExprTree.contains(condition, Costs::isExpensive);
+    private static boolean isHarmless(Expr condition, QueryLevel level) {
+        return level.policies.maySeeHiddenRows(condition)
+                && !ExprTree.contains(level.expanded(condition), Costs::isExpensive);
     }
 
     /// Returns the rank of the expression's most costly part.

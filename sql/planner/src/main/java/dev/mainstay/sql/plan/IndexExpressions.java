@@ -145,7 +145,7 @@ record IndexExpressions(
         if (predicate == null) {
             return true;
         }
-        var given = BaseTable.expressions(filters);
+        var given = BaseTable.expressions(table.level.policies.forIndexes(table, filters));
         for (var part : Simplifier.conjuncts(predicate)) {
             if (!PredicateImplication.follows(part, given)) {
                 return false;

@@ -39,7 +39,7 @@ final class IndexMatcher {
     IndexMatcher(IndexExpressions source, List<Clause> clauses) {
         this.source = source;
         this.index = source.index();
-        this.clauses = clauses;
+        this.clauses = source.table().level.policies.forIndexes(source.table(), clauses);
     }
 
     /// Returns the narrowest bounds. If they have several arrays, whose seeks multiply, also

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.plan;
 
+import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.plan.tree.IndexCondition;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
@@ -157,7 +158,9 @@ final class IndexPaths {
                 rest.stream()
                         .filter(clause ->
                                 isHeld(clause.expression, table, held)
-                                        && cannotFail(clause.expression))
+                                        && cannotFail(
+                                                table.level.expanded(clause.expression),
+                                                planning.context.catalog()))
                         .toList();
         return use.with(new IndexUse.Entries(false, early, null));
     }
@@ -172,8 +175,8 @@ final class IndexPaths {
                                 && !held.has(column.attribute()));
     }
 
-    private static boolean cannotFail(Expr condition) {
-        return SecurityBarriers.isSafeBeforeBarrier(condition)
+    private static boolean cannotFail(Expr condition, CatalogView catalog) {
+        return SecurityBarriers.isLeakproof(condition, catalog)
                 && !VolatilityCheck.isVolatile(condition)
                 && !ExprTree.contains(condition, Expr.SubPlan.class::isInstance);
     }

@@ -122,10 +122,15 @@ final class NearestPaths {
         var table = source.table();
         var bounds = new ArrayList<IndexCondition.DistanceBound>();
         var others = new ArrayList<Expr>();
-        for (var filter : BaseTable.expressions(table.filters)) {
-            var bound = DistanceBounds.of(source, table.level.expanded(filter));
+        var policies = table.level.policies;
+        var bounding = policies.forIndexes(table, table.filters);
+        for (var filter : table.filters) {
+            var bound =
+                    bounding.contains(filter)
+                            ? DistanceBounds.of(source, table.level.expanded(filter.expression))
+                            : null;
             if (bound == null) {
-                others.add(filter);
+                others.add(filter.expression);
             } else {
                 bounds.add(bound);
             }
@@ -142,7 +147,8 @@ final class NearestPaths {
                         query,
                         count,
                         distance,
-                        bounds);
+                        bounds,
+                        policies.maySeeHiddenRows(call));
         var use =
                 new IndexUse(
                         source.index(),

@@ -309,7 +309,7 @@ final class PathBuilder {
     }
 
     private @Nullable Expr condition(List<Clause> clauses, SlotResolver resolver) {
-        return Filters.of(clauses, resolver, level.planning.context.catalog());
+        return Filters.of(clauses, resolver, level);
     }
 
     /// Builds the scan of a subquery or function: its own plan, its whole-row columns, and a

@@ -4,16 +4,21 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.RangeEntry;
+import dev.mainstay.sql.query.SecurityBarriers;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntPredicate;
 
 /// The conditions of row level security on the tables of one [QueryLevel]. PostgreSQL's counterpart
 /// is `process_security_barrier_quals`.
 ///
 /// Each condition becomes a filter of its table's scan, where it may bound an index. An equality
-/// also joins its class, but stays a filter. [Filters] evaluates it before every condition that
-/// could leak the row.
+/// also joins its class, but stays a filter.
+///
+/// This class alone decides what may precede the policies. Every index asks [#forIndexes], which is
+/// PostgreSQL's `restriction_is_securely_promotable`. Filters and estimates ask
+/// [#maySeeHiddenRows].
 final class PolicyConditions {
 
     private final QueryLevel level;
@@ -56,6 +61,34 @@ final class PolicyConditions {
                                                 .stream())
                                 .distinct()
                                 .toList());
+    }
+
+    /// Returns whether an expression may be evaluated on rows that the policies have not accepted:
+    /// by a scan, or on the values in statistics.
+    boolean maySeeHiddenRows(Expr expression) {
+        return byEntry.isEmpty()
+                || isLeakproof(
+                        expression, entry -> !byEntry.getOrDefault(entry, List.of()).isEmpty());
+    }
+
+    /// Returns the conditions that may choose and bound an index of a table. The columns of other
+    /// tables have passed their policies by the time of the scan.
+    List<Clause> forIndexes(BaseTable table, List<Clause> clauses) {
+        return of(table.entry).isEmpty()
+                ? clauses
+                : clauses.stream()
+                        .filter(clause ->
+                                clause.isPolicy
+                                        || isLeakproof(
+                                                clause.expression, entry -> entry == table.entry))
+                        .toList();
+    }
+
+    private boolean isLeakproof(Expr expression, IntPredicate hidesRows) {
+        return SecurityBarriers.isLeakproof(
+                level.expanded(expression),
+                column -> hidesRows.test(column.entry()),
+                level.planning.context.catalog());
     }
 
     /// Returns the preprocessor for expressions that call this entry number 1.

@@ -83,7 +83,9 @@ final class ScanPlanner {
         boolean isBarrier = level.isBarrier(entry);
         for (var clause : filters) {
             if (PushedCondition.canPush(clause.expression)
-                    && (!isBarrier || SecurityBarriers.isSafeBeforeBarrier(clause.expression))) {
+                    && (!isBarrier
+                            || SecurityBarriers.isLeakproof(
+                                    clause.expression, level.planning.context.catalog()))) {
                 pushed.put(clause, PushedCondition.of(clause.expression, entry));
             }
         }

@@ -166,7 +166,8 @@ final class Selectivity {
             }
             case Expr.RowCompare e -> Objects.requireNonNullElse(estimated(e), DEFAULT_RANGE);
             case Expr.FunctionCall e when LikePrefix.of(e) != null -> matching(e);
-            case Expr _ when estimates.hasStatistics(condition) ->
+            case Expr _
+                    when estimates.hasStatistics(condition) && estimates.mayUseValues(condition) ->
                     estimates.equal(condition, Simplifier.TRUE);
             default -> UNKNOWN;
         };
@@ -179,19 +180,20 @@ final class Selectivity {
         var left = call.arguments().getFirst();
         var right = call.arguments().getLast();
         if (call.kind() != OperatorForm.PLAIN) {
-            double equal = equal(left, right);
+            double equal = equal(call, left, right);
             return call.kind() == OperatorForm.IS_DISTINCT_FROM ? 1 - equal : UNKNOWN;
         }
         for (var member : OperatorFamilies.of(call.operator())) {
             return member.strategy() == OperatorFamilies.EQUAL
-                    ? equal(left, right)
+                    ? equal(call, left, right)
                     : Objects.requireNonNullElse(estimated(call), DEFAULT_RANGE);
         }
         var name = BuiltInOperators.get(call.operator()).name();
         if (name.equals("<>")) {
-            return Math.max(0, 1 - equal(left, right) - estimates.knownNulls(left));
+            return Math.max(0, 1 - equal(call, left, right) - estimates.knownNulls(left));
         }
-        var searched = LikePrefix.of(call) == null ? searched(call) : null;
+        var searched =
+                LikePrefix.of(call) == null && estimates.mayUseValues(call) ? searched(call) : null;
         if (searched != null) {
             return searched;
         }
@@ -225,6 +227,7 @@ final class Selectivity {
     private double matching(Expr condition) {
         var match = LikePrefix.of(condition);
         if (match == null
+                || !estimates.mayUseValues(condition)
                 || !(match.condition().pattern() instanceof Expr.Const known)
                 || known.value() == null) {
             return DEFAULT_MATCH;
@@ -247,15 +250,21 @@ final class Selectivity {
         return length > bounds.length() + 1 ? prefixed * DEFAULT_RANGE : prefixed;
     }
 
+    /// Estimates the rows in which two operands of a condition are equal.
+    private double equal(Expr condition, Expr left, Expr right) {
+        return estimates.mayUseValues(condition) ? equal(left, right) : equalOnAverage(left, right);
+    }
+
     private double equal(Expr left, Expr right) {
         var value = estimates.value(right, left);
         if (value != null) {
             return estimates.equal(left, value);
         }
         value = estimates.value(left, right);
-        if (value != null) {
-            return estimates.equal(right, value);
-        }
+        return value == null ? equalOnAverage(left, right) : estimates.equal(right, value);
+    }
+
+    private double equalOnAverage(Expr left, Expr right) {
         if (estimates.isFixed(right) || estimates.isFixed(left)) {
             var column = estimates.isFixed(right) ? left : right;
             estimates.noteUnknownValue(column);
@@ -276,6 +285,7 @@ final class Selectivity {
     /// only the first fields count.
     private @Nullable Double estimated(Expr condition) {
         return switch (condition) {
+            case Expr _ when !estimates.mayUseValues(condition) -> null;
             case Expr.OperatorCall e ->
                     estimated(e.arguments().getFirst(), e.arguments().getLast(), range(e));
             case Expr.RowCompare e -> {
@@ -319,6 +329,9 @@ final class Selectivity {
 
     /// Estimates the fraction of rows whose value is an element of the array.
     private double listed(Expr.ScalarArrayCall call) {
+        if (!estimates.mayUseValues(call)) {
+            return listedOnAverage(call);
+        }
         if (call.array() instanceof Expr.Const known && known.value() instanceof PgArray array) {
             return listed(
                     call.scalar(),
@@ -329,6 +342,10 @@ final class Selectivity {
             return listed(call.scalar(), array.elements().size(), array.elements()::get);
         }
         estimates.noteUnknownValue(call.scalar());
+        return listedOnAverage(call);
+    }
+
+    private double listedOnAverage(Expr.ScalarArrayCall call) {
         return Math.min(1, elements(call.array()) / estimates.distinct(call.scalar()));
     }
 

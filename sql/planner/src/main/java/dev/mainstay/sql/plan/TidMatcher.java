@@ -25,7 +25,7 @@ final class TidMatcher {
 
     /// Returns a lookup for each such condition.
     static List<IndexUse> matches(BaseTable table, List<Clause> clauses) {
-        return clauses.stream()
+        return table.level.policies.forIndexes(table, clauses).stream()
                 .<IndexUse>mapMulti((clause, to) -> {
                     var key = key(table, clause.expression);
                     if (key != null) {

@@ -81,8 +81,15 @@ public sealed interface IndexCondition {
     /// @param count how many rows the scan is expected to return, or NULL for all
     /// @param distance computes the distance from the scan's row, and from a second row that has
     ///   only the value
+    /// @param reportsWork whether EXPLAIN and the table's counters may show how many rows the scan
+    ///   has tried. Under a policy the number tells how many hidden rows are near the value
     record Nearest(
-            String operator, Expr value, Expr count, Expr distance, List<DistanceBound> bounds)
+            String operator,
+            Expr value,
+            Expr count,
+            Expr distance,
+            List<DistanceBound> bounds,
+            boolean reportsWork)
             implements IndexCondition {}
 
     /// A part of a scan's filter that, once it fails for a distance from `value`, fails for all
@@ -136,7 +143,8 @@ public sealed interface IndexCondition {
                             by.apply(c.value()),
                             by.apply(c.count()),
                             c.distance(),
-                            c.bounds().stream().map(bound -> bound.map(by)).toList());
+                            c.bounds().stream().map(bound -> bound.map(by)).toList(),
+                            c.reportsWork());
             case Prefix c -> new Prefix(c.syntax(), by.apply(c.pattern()), c.isPadded());
         };
     }

@@ -58,7 +58,9 @@ final class ConflictAction {
 
         values = Evaluators.compile(plan.values(), execution);
         isConditionLeakproof =
-                plan.condition() == null || SecurityBarriers.isSafeBeforeBarrier(plan.condition());
+                plan.condition() == null
+                        || SecurityBarriers.isLeakproof(
+                                plan.condition(), execution.env().planCatalog());
         condition =
                 plan.condition() == null ? null : Evaluators.compile(plan.condition(), execution);
     }

@@ -58,6 +58,7 @@ public final class NearestScan implements Rows {
     private final Plan.IndexScan plan;
     private final ScanSource source;
     private final Execution execution;
+    private final boolean reportsWork;
     private final @Nullable StepStatistics actual;
     private final TableCounts.Counts counts;
     private final ScanProjection shape;
@@ -107,10 +108,11 @@ public final class NearestScan implements Rows {
         this.source = source;
         this.execution = execution;
         this.counts = counts;
-        actual = execution.statistics(plan);
         shape = new ScanProjection(source, plan.columns());
         filter = Evaluators.condition(plan.filter(), execution);
         var nearest = (IndexCondition.Nearest) plan.keys().getFirst();
+        reportsWork = nearest.reportsWork();
+        actual = reportsWork ? execution.statistics(plan) : null;
         value = Evaluators.compile(nearest.value(), execution);
         count = Evaluators.compile(nearest.count(), execution);
         distance = Evaluators.compile(nearest.distance(), execution);
@@ -145,6 +147,7 @@ public final class NearestScan implements Rows {
             return null;
         }
         returned++;
+        read += reportsWork ? 0 : 1;
         return shape.complete(shape.of(row.key(), new StoredValue(row.value(), 0, row.tag())));
     }
 
@@ -309,7 +312,7 @@ public final class NearestScan implements Rows {
         if (stored == null) {
             return null;
         }
-        read++;
+        read += reportsWork ? 1 : 0;
         @Nullable Object[] row = shape.of(key, stored);
         if (!filter.isTrue(row, Evaluator.NO_ROW)) {
             if (actual != null) {
