@@ -16,18 +16,21 @@ final class HbaFileRules {
     /// @param file null if the default rules apply
     static List<HbaRuleRow> of(@Nullable HbaFile file) {
         var rules = file == null ? HbaRules.STANDARD : file.written();
-        return rules.rows().stream().map(HbaFileRules::toRow).toList();
+        return rules.rows().stream().map(row -> toRow(row, file != null)).toList();
     }
 
-    private static HbaRuleRow toRow(HbaRule row) {
+    private static HbaRuleRow toRow(HbaRule row, boolean hasFile) {
+        var file = hasFile ? row.location().file().toString() : null;
+        int line = row.location().line();
         if (row.error() != null) {
             return new HbaRuleRow(
-                    row.line(), null, null, null, null, null, null, null, row.error());
+                    file, line, null, null, null, null, null, null, null, row.error());
         }
         var network = row.network();
         var options = row.certificate().options();
         return new HbaRuleRow(
-                row.line(),
+                file,
+                line,
                 row.type(),
                 texts(row.databases()),
                 texts(row.users()),

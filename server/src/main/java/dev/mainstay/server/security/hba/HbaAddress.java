@@ -1,133 +1,138 @@
 package dev.mainstay.server.security.hba;
 
+import com.google.common.net.InetAddresses;
+import java.net.Inet4Address;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
-import java.util.Arrays;
-import java.util.StringJoiner;
+import java.net.UnknownHostException;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /// The address field of a `pg_hba.conf` rule.
-///
-/// @param written `all`, `samehost`, `samenet`, an IP address, or a host name; a name that begins
-///   with a dot is a suffix
-/// @param address null for keywords and host names
-public record HbaAddress(String written, @Nullable InetAddress address, byte[] mask) {
+public sealed interface HbaAddress {
 
-    private static final byte[] NO_MASK = {};
+    /// Returns whether the field covers a client. A host name may block on DNS.
+    ///
+    /// @throws SocketException if this machine's own addresses cannot be listed
+    boolean contains(InetAddress client) throws SocketException;
 
-    static HbaAddress named(String word) {
-        return new HbaAddress(word, null, NO_MASK);
-    }
-
-    /// Parses a CIDR prefix; returns null if it is invalid.
-    static @Nullable HbaAddress of(String written, InetAddress address, String prefix) {
-        int most = address.getAddress().length * 8;
-        if (!prefix.matches("[0-9]{1,3}") || Integer.parseInt(prefix) > most) {
-            return null;
-        }
-        return new HbaAddress(written, address, mask(Integer.parseInt(prefix), most / 8));
-    }
-
-    private static byte[] mask(int prefix, int length) {
-        var mask = new byte[length];
-        for (int bit = 0; bit < prefix; bit++) {
-            mask[bit / 8] |= (byte) (0x80 >> (bit % 8));
-        }
-        return mask;
-    }
-
-    boolean contains(InetAddress client) {
-        if (address != null) {
-            return isSame(address.getAddress(), client.getAddress(), mask);
-        }
-        try {
-            return switch (written) {
-                case "samehost" -> NetworkInterface.getByInetAddress(client) != null;
-                case "samenet" -> isOnLocalSubnet(client);
-                case "all" -> true;
-                default -> matchesHostName(client);
-            };
-        } catch (SocketException e) {
-            return false;
-        }
-    }
-
-    /// Returns whether the client's address resolves to this name, and back. May block on DNS.
-    private boolean matchesHostName(InetAddress client) {
-        var name = client.getHostName();
-        return written.startsWith(".")
-                ? name.regionMatches(
-                        true, name.length() - written.length(), written, 0, written.length())
-                : name.equalsIgnoreCase(written);
-    }
-
-    private static boolean isSame(byte[] one, byte[] other, byte[] mask) {
-        if (one.length != other.length) {
-            return false;
-        }
-        for (int i = 0; i < one.length; i++) {
-            if ((one[i] & mask[i]) != (other[i] & mask[i])) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private static boolean isOnLocalSubnet(InetAddress client) throws SocketException {
-        return NetworkInterface.networkInterfaces()
-                .flatMap(own -> own.getInterfaceAddresses().stream())
-                .anyMatch(own -> {
-                    var address = own.getAddress().getAddress();
-                    return isSame(
-                            address,
-                            client.getAddress(),
-                            mask(own.getNetworkPrefixLength(), address.length));
-                });
-    }
+    /// Returns the address as `pg_hba_file_rules` shows it.
+    String written();
 
     /// Returns the mask as `pg_hba_file_rules` shows it; null for keywords and host names.
-    public @Nullable String netmask() {
-        if (address == null) {
-            return null;
-        }
-        return mask.length == 4 ? dotted() : grouped();
+    default @Nullable String netmask() {
+        return null;
     }
 
-    private String dotted() {
-        var text = new StringJoiner(".");
-        for (byte part : mask) {
-            text.add(Integer.toString(part & 0xFF));
+    enum Keyword implements HbaAddress {
+        ALL,
+        SAMEHOST,
+        SAMENET;
+
+        @Override
+        public boolean contains(InetAddress client) throws SocketException {
+            return switch (this) {
+                case ALL -> true;
+                case SAMEHOST -> NetworkInterface.getByInetAddress(client) != null;
+                case SAMENET ->
+                        NetworkInterface.networkInterfaces()
+                                .flatMap(own -> own.getInterfaceAddresses().stream())
+                                .map(own ->
+                                        Network.of(own.getAddress(), own.getNetworkPrefixLength()))
+                                .anyMatch(own -> own.contains(client));
+            };
         }
-        return text.toString();
+
+        @Override
+        public String written() {
+            return name().toLowerCase(Locale.ROOT);
+        }
     }
 
-    /// Formats an IPv6 mask, without its trailing zeros.
-    private String grouped() {
-        int groups = 8;
-        while (groups > 0 && mask[2 * groups - 1] == 0 && mask[2 * groups - 2] == 0) {
-            groups--;
+    /// A host name, or a suffix of names if it begins with a dot.
+    record HostName(String written) implements HbaAddress {
+
+        @Override
+        public boolean contains(InetAddress client) {
+            // The JDK answers with the address unless it resolves to a name, and the name back.
+            var name = client.getHostName();
+            int from = written.startsWith(".") ? name.length() - written.length() : 0;
+            return !name.equals(client.getHostAddress())
+                    && from >= 0
+                    && name.substring(from).equalsIgnoreCase(written);
         }
-        var text = new StringJoiner(":");
-        for (int i = 0; i < groups; i++) {
-            text.add(Integer.toHexString((mask[2 * i] & 0xFF) << 8 | (mask[2 * i + 1] & 0xFF)));
-        }
-        return switch (groups) {
-            case 8 -> text.toString();
-            case 7 -> text + ":0";
-            default -> text + "::";
-        };
     }
 
-    @Override
-    public boolean equals(@Nullable Object other) {
-        return other instanceof HbaAddress network
-                && written.equals(network.written)
-                && Arrays.equals(mask, network.mask);
-    }
+    /// A range of addresses of one family. As in PostgreSQL, no client of IPv4 is in a range of
+    /// IPv6, not even in one of IPv4-mapped addresses.
+    record Network(InetAddress address, InetAddress mask) implements HbaAddress {
 
-    @Override
-    public int hashCode() {
-        return written.hashCode() * 31 + Arrays.hashCode(mask);
+        static Network of(InetAddress address, int prefix) {
+            var mask = new byte[address.getAddress().length];
+            for (int bit = 0; bit < prefix; bit++) {
+                mask[bit / 8] |= (byte) (0x80 >> (bit % 8));
+            }
+            return new Network(address, toAddress(mask));
+        }
+
+        /// Parses an IP address as the C library does, for which `10.1` is 10.0.0.1 and `010` is 8.
+        /// Returns null for a host name. Never uses DNS.
+        static @Nullable InetAddress parse(String text) {
+            try {
+                if (!text.matches("[0-9A-Fa-f]*:[0-9A-Fa-f:.]*(%.+)?")) {
+                    return Inet4Address.ofPosixLiteral(text);
+                }
+                // PostgreSQL ignores the zone.
+                var address = Inet6Address.ofLiteral(text.replaceFirst("%.*", ""));
+                if (address instanceof Inet6Address) {
+                    return address;
+                }
+                var mapped = new byte[16];
+                mapped[10] = (byte) 0xFF;
+                mapped[11] = (byte) 0xFF;
+                System.arraycopy(address.getAddress(), 0, mapped, 12, 4);
+                return toAddress(mapped);
+            } catch (IllegalArgumentException _) {
+                return null;
+            }
+        }
+
+        private static InetAddress toAddress(byte[] bytes) {
+            try {
+                return bytes.length == 4
+                        ? InetAddress.getByAddress(bytes)
+                        : Inet6Address.getByAddress(null, bytes, -1);
+            } catch (UnknownHostException e) {
+                throw new AssertionError("an address of " + bytes.length + " bytes", e);
+            }
+        }
+
+        @Override
+        public boolean contains(InetAddress client) {
+            var own = address.getAddress();
+            var other = client.getAddress();
+            var bits = mask.getAddress();
+            if (own.length != other.length) {
+                return false;
+            }
+            for (int i = 0; i < own.length; i++) {
+                if ((own[i] & bits[i]) != (other[i] & bits[i])) {
+                    return false;
+                }
+            }
+            return true;
+        }
+
+        @Override
+        public String written() {
+            return InetAddresses.toAddrString(address);
+        }
+
+        @Override
+        public String netmask() {
+            return InetAddresses.toAddrString(mask);
+        }
     }
 }

@@ -1,54 +1,39 @@
 package dev.mainstay.server.security.hba;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The `pg_hba.conf` in use, which [#reload] reads again when it has changed. Any thread.
+/// The `pg_hba.conf` in use, which [#reload] reads again. Any thread.
 public final class HbaFile {
 
     private static final Logger LOG = LoggerFactory.getLogger(HbaFile.class);
 
-    /// The modification time of a missing file.
-    private static final FileTime NEVER = FileTime.fromMillis(0);
-
     private final Path path;
+
+    /// Written by [#reload].
     private volatile HbaRules rules;
-    private List<FileTime> changed;
+
+    /// Why the last reload has refused the file. Guarded by this.
+    private @Nullable String refusal;
 
     private HbaFile(Path path, HbaRules rules) {
         this.path = path;
         this.rules = rules;
-        this.changed = times(rules);
     }
 
-    /// Returns the modification times of the file and of the `@` files that it includes.
-    private List<FileTime> times(HbaRules of) {
-        var times = new ArrayList<FileTime>();
-        times.add(time(path));
-        of.lists().forEach(list -> times.add(time(list)));
-        return times;
-    }
-
-    private static FileTime time(Path file) {
-        try {
-            return Files.getLastModifiedTime(file);
-        } catch (IOException e) {
-            return NEVER;
-        }
-    }
-
-    /// @throws IOException if the file cannot be read, or has an invalid rule
+    /// @throws IOException if the file cannot be read, has an invalid rule, or has no rule
     public static HbaFile open(Path path) throws IOException {
         var rules = HbaRules.read(path);
         var error = rules.firstError();
         if (error != null) {
-            throw new IOException(path + ", " + error);
+            throw new IOException(error);
+        }
+        if (rules.rows().isEmpty()) {
+            throw new IOException("configuration file \"" + path + "\" contains no entries");
         }
         return new HbaFile(path, rules);
     }
@@ -67,18 +52,21 @@ public final class HbaFile {
         }
     }
 
+    /// Reads all files again, because no modification time tells that one has been replaced, or has
+    /// appeared where a rule includes it. An invalid file leaves the rules as they are.
     public synchronized void reload() {
         try {
-            var now = times(rules);
-            if (now.equals(changed)) {
-                return;
+            var now = open(path).rules;
+            if (refusal != null || !now.equals(rules)) {
+                rules = now;
+                refusal = null;
+                LOG.info("lets users in by the rules that {} has now", path);
             }
-            changed = now;
-            rules = open(path).rules;
-            changed = times(rules);
-            LOG.info("lets users in by the rules that {} has now", path);
         } catch (IOException e) {
-            LOG.warn("goes on with the rules it had: {}", e.getMessage());
+            if (!Objects.equals(e.getMessage(), refusal)) {
+                refusal = e.getMessage();
+                LOG.warn("goes on with the rules it had: {}", refusal);
+            }
         }
     }
 }

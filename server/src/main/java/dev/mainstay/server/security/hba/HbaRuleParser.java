@@ -1,12 +1,13 @@
 package dev.mainstay.server.security.hba;
 
+import dev.mainstay.server.security.hba.HbaAddress.Network;
 import dev.mainstay.server.security.hba.HbaRule.Certificate;
+import dev.mainstay.server.security.hba.HbaRule.Location;
 import dev.mainstay.server.security.hba.HbaRule.Word;
-import java.net.InetAddress;
+import dev.mainstay.sql.error.SqlException;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /// Parses the fields of one `pg_hba.conf` line, with PostgreSQL's error messages.
 final class HbaRuleParser {
@@ -18,9 +19,8 @@ final class HbaRuleParser {
 
     /// PostgreSQL's methods that are not supported here.
     private static final Set<String> FOREIGN =
-            Set.of("ident", "gss", "sspi", "pam", "bsd", "ldap", "radius");
+            Set.of("ident", "gss", "sspi", "pam", "bsd", "ldap", "radius", "oauth");
 
-    private final int line;
     private final Iterator<List<Word>> fields;
 
     private static final class InvalidRule extends Exception {
@@ -32,30 +32,32 @@ final class HbaRuleParser {
         }
     }
 
-    HbaRuleParser(int line, List<List<Word>> fields) {
-        this.line = line;
+    private HbaRuleParser(List<List<Word>> fields) {
         this.fields = fields.iterator();
     }
 
-    HbaRule read() {
+    static HbaRule parse(HbaTokenizer.Line line) {
+        if (line.error() != null) {
+            return HbaRule.invalid(line.location(), line.error());
+        }
         try {
-            return row();
+            return new HbaRuleParser(line.fields()).row(line.location());
         } catch (InvalidRule e) {
-            return HbaRule.invalid(line, String.valueOf(e.getMessage()));
+            return HbaRule.invalid(line.location(), String.valueOf(e.getMessage()));
         }
     }
 
-    private HbaRule row() throws InvalidRule {
+    private HbaRule row(Location location) throws InvalidRule {
         var type = one("connection type", "connection type").text();
         if (!TYPES.contains(type)) {
             throw new InvalidRule("invalid connection type \"" + type + "\"");
         }
-        var databases = next("database specification");
-        var users = next("role specification");
+        var databases = names("database specification");
+        var users = names("role specification");
         var network = type.equals("local") ? null : network();
         var method = method(type);
         return new HbaRule(
-                line, type, databases, users, network, method, certificate(type, method), null);
+                location, type, databases, users, network, method, certificate(type, method), null);
     }
 
     private List<Word> next(String what) throws InvalidRule {
@@ -63,6 +65,21 @@ final class HbaRuleParser {
             throw new InvalidRule("end-of-line before " + what);
         }
         return fields.next();
+    }
+
+    private List<Word> names(String what) throws InvalidRule {
+        var words = next(what);
+        for (var word : words) {
+            try {
+                var _ = word.names();
+            } catch (SqlException e) {
+                var pattern = " \"" + word.text().substring(1) + "\":";
+                throw new InvalidRule(
+                        String.valueOf(e.getMessage())
+                                .replace("expression:", "expression" + pattern));
+            }
+        }
+        return words;
     }
 
     private Word one(String what, String plural) throws InvalidRule {
@@ -78,12 +95,14 @@ final class HbaRuleParser {
 
     private HbaAddress network() throws InvalidRule {
         var word = one("IP address specification", "host address");
-        if (word.means("all") || word.means("samehost") || word.means("samenet")) {
-            return HbaAddress.named(word.text());
+        for (var keyword : HbaAddress.Keyword.values()) {
+            if (word.means(keyword.written())) {
+                return keyword;
+            }
         }
         int slash = word.text().indexOf('/');
         var written = slash < 0 ? word.text() : word.text().substring(0, slash);
-        var address = literal(written);
+        var address = Network.parse(written);
         if (address == null) {
             if (slash >= 0) {
                 throw new InvalidRule(
@@ -91,36 +110,25 @@ final class HbaRuleParser {
                                 + word.text()
                                 + "\"");
             }
-            return HbaAddress.named(written);
+            return new HbaAddress.HostName(written);
         }
         if (slash >= 0) {
-            var network = HbaAddress.of(written, address, word.text().substring(slash + 1));
-            if (network == null) {
+            var prefix = word.text().substring(slash + 1);
+            if (!prefix.matches("\\+?0*[0-9]{1,3}")
+                    || Integer.parseInt(prefix) > address.getAddress().length * 8) {
                 throw new InvalidRule("invalid CIDR mask in address \"" + word.text() + "\"");
             }
-            return network;
+            return Network.of(address, Integer.parseInt(prefix));
         }
         var text = one("netmask specification", "netmask").text();
-        var mask = literal(text);
+        var mask = Network.parse(text);
         if (mask == null) {
             throw new InvalidRule("invalid IP mask \"" + text + "\": Name or service not known");
         }
         if (mask.getAddress().length != address.getAddress().length) {
             throw new InvalidRule("IP address and mask do not match");
         }
-        return new HbaAddress(written, address, mask.getAddress());
-    }
-
-    /// Parses an IP address; returns null for a host name. Never uses DNS.
-    private static @Nullable InetAddress literal(String text) {
-        if (!text.matches("[0-9]+(\\.[0-9]+){3}|[0-9A-Fa-f:]*:[0-9A-Fa-f:.]*")) {
-            return null;
-        }
-        try {
-            return InetAddress.ofLiteral(text);
-        } catch (IllegalArgumentException e) {
-            return null;
-        }
+        return new Network(address, mask);
     }
 
     private String method(String type) throws InvalidRule {
@@ -150,30 +158,48 @@ final class HbaRuleParser {
     private Certificate certificate(String type, String method) throws InvalidRule {
         var wanted = method.equals("cert") ? Certificate.OWN_NAME : Certificate.NONE;
         while (fields.hasNext()) {
-            for (var option : fields.next()) {
-                wanted = option(option.text(), type, method);
+            for (var word : fields.next()) {
+                var option = word.text().split("=", 2);
+                if (option.length < 2) {
+                    throw new InvalidRule(
+                            "authentication option not in name=value format: " + word.text());
+                }
+                switch (option[0]) {
+                    case "clientcert" -> wanted = clientCertificate(option[1], type, method);
+                    case "clientname" -> checkClientName(option[1], type);
+                    case "map" ->
+                            throw new InvalidRule(
+                                    "maps of user names are not supported: " + word.text());
+                    default ->
+                            throw new InvalidRule(
+                                    "unrecognized authentication option name: \""
+                                            + option[0]
+                                            + "\"");
+                }
             }
         }
         return wanted;
     }
 
-    private static Certificate option(String option, String type, String method)
-            throws InvalidRule {
-        int equals = option.indexOf('=');
-        if (equals < 0) {
-            throw new InvalidRule("authentication option not in name=value format: " + option);
-        }
-        var name = option.substring(0, equals);
-        if (name.equals("map")) {
-            throw new InvalidRule("maps of user names are not supported: " + option);
-        }
-        if (!name.equals("clientcert")) {
-            throw new InvalidRule("unrecognized authentication option name: \"" + name + "\"");
-        }
+    private static void requireSsl(String option, String type) throws InvalidRule {
         if (!type.equals("hostssl")) {
-            throw new InvalidRule("clientcert can only be configured for \"hostssl\" rows");
+            throw new InvalidRule(option + " can only be configured for \"hostssl\" rows");
         }
-        var value = option.substring(equals + 1);
+    }
+
+    private static void checkClientName(String value, String type) throws InvalidRule {
+        requireSsl("clientname", type);
+        if (value.equals("DN")) {
+            throw new InvalidRule("clientname=DN is not supported by this build");
+        }
+        if (!value.equals("CN")) {
+            throw new InvalidRule("invalid value for clientname: \"" + value + "\"");
+        }
+    }
+
+    private static Certificate clientCertificate(String value, String type, String method)
+            throws InvalidRule {
+        requireSsl("clientcert", type);
         if (value.equals("verify-full")) {
             return Certificate.OWN_NAME;
         }

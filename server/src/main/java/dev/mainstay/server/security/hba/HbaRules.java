@@ -1,16 +1,20 @@
 package dev.mainstay.server.security.hba;
 
 import dev.mainstay.server.config.TextFile;
+import dev.mainstay.sql.error.SqlException;
 import java.io.IOException;
+import java.net.SocketException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// The rules of a `pg_hba.conf`. The first one that matches a connection applies.
-///
-/// @param lists the `@` files that the rules include
-public record HbaRules(List<HbaRule> rows, List<Path> lists) {
+/// The rules of a `pg_hba.conf`, and of the files that it includes. The first one that matches a
+/// connection applies.
+public record HbaRules(List<HbaRule> rows) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(HbaRules.class);
 
     /// The rules without a file: this machine is trusted, and others need a password.
     public static final HbaRules STANDARD =
@@ -26,7 +30,6 @@ public record HbaRules(List<HbaRule> rows, List<Path> lists) {
 
     public HbaRules {
         rows = List.copyOf(rows);
-        lists = List.copyOf(lists);
     }
 
     /// Reads a file, including its invalid rules; see [#firstError].
@@ -43,46 +46,31 @@ public record HbaRules(List<HbaRule> rows, List<Path> lists) {
     }
 
     private static HbaRules parse(String text, Path file) {
-        var rows = new ArrayList<HbaRule>();
-        var words = new HbaTokenizer(file);
-        var lines = text.lines().toList();
-        for (int i = 0; i < lines.size(); i++) {
-            int first = i + 1;
-            var line = lines.get(i);
-            while (line.endsWith("\\") && i + 1 < lines.size()) {
-                i++;
-                line = line.substring(0, line.length() - 1) + lines.get(i);
-            }
-            rows.addAll(row(first, line, words));
-        }
-        return new HbaRules(rows, words.files());
+        return new HbaRules(
+                HbaTokenizer.split(text, file).stream().map(HbaRuleParser::parse).toList());
     }
 
-    /// Parses one line; returns no rule for a blank line or a comment.
-    private static List<HbaRule> row(int number, String line, HbaTokenizer words) {
-        try {
-            var fields = words.fields(line);
-            return fields.isEmpty() ? List.of() : List.of(new HbaRuleParser(number, fields).read());
-        } catch (IOException e) {
-            return List.of(HbaRule.invalid(number, String.valueOf(e.getMessage())));
-        }
-    }
-
-    /// Returns null if all rules are valid.
+    /// Returns the first error with its file and line; null if all rules are valid.
     public @Nullable String firstError() {
         for (var row : rows) {
             if (row.error() != null) {
-                return "line " + row.line() + ": " + row.error();
+                return row.location() + ": " + row.error();
             }
         }
         return null;
     }
 
-    /// Returns the first matching rule; null if there is none.
+    /// Returns the first matching rule. Returns null if there is none, or if a rule cannot be
+    /// decided: that rule may be the one that rejects the client.
     public @Nullable HbaRule find(HbaRule.Client client) {
         for (var row : rows) {
-            if (row.matches(client)) {
-                return row;
+            try {
+                if (row.matches(client)) {
+                    return row;
+                }
+            } catch (SocketException | SqlException e) {
+                LOG.warn("refuses a client, since {} failed: {}", row.location(), e.getMessage());
+                return null;
             }
         }
         return null;

@@ -295,8 +295,12 @@ public interface Cluster {
     ///   has none
     record Change(byte[] key, byte @Nullable [] row, boolean isDeleted) {}
 
-    /// A line of `pg_hba.conf`. If the line is invalid, all fields but `line` and `error` are null.
+    /// A line of `pg_hba.conf`. If the line is invalid, all fields after `line` but `error` are
+    /// null.
+    ///
+    /// @param file null for a default rule
     record HbaRuleRow(
+            @Nullable String file,
             int line,
             @Nullable String type,
             @Nullable List<String> databases,

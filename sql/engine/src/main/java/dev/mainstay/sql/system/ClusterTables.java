@@ -43,13 +43,20 @@ final class ClusterTables {
     }
 
     private static void hbaRules(SystemScan request) {
+        int number = 0;
         for (var rule : cluster(request).hbaRules()) {
-            var cells = new SystemRowBuilder(9).int4(rule.line()).text(rule.type());
+            var cells = new SystemRowBuilder(11).int4(rule.line()).text(rule.type());
             array(cells, rule.databases());
             array(cells, rule.users());
             cells.text(rule.address()).text(rule.netmask()).text(rule.method());
             array(cells, rule.options());
-            request.add(cells.text(rule.error()));
+            cells.text(rule.error());
+            if (rule.error() == null) {
+                cells.int4(++number);
+            } else {
+                cells.nulls(1);
+            }
+            request.add(cells.text(rule.file()));
         }
     }
 
