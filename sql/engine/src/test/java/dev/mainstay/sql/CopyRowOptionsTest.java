@@ -63,10 +63,10 @@ class CopyRowOptionsTest {
     }
 
     @Test
-    void anOmittedColumn_skipsItsDomainAsInPostgres_withAWarning() {
+    void anOmittedColumn_skipsItsDomainAsInPostgres() {
         client.copyData = new ByteArrayInputStream("1\n2\n".getBytes(UTF_8))::read;
         assertThat(ask("copy t (id) from stdin")).isEqualTo("COPY 2");
-        assertThat(client.notices).singleElement().asString().contains("domain forbids NULL");
+        assertThat(client.notices).isEmpty();
     }
 
     @Test

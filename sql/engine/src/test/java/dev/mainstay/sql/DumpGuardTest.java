@@ -21,6 +21,14 @@ class DumpGuardTest {
             "select string_agg(relname, ',' order by relname) from pg_index join pg_class c"
                     + " on c.oid = indexrelid where indisvalid and indexrelid >= 16384";
 
+    /// A function that claims to be immutable, and folds the case once the table `folds` has a row.
+    private static final String FUNCTION =
+            """
+            create table folds ();
+            create function f(text) returns text immutable
+            return case when exists (table folds) then lower($1) else $1 end;
+            """;
+
     private final MemoryServer server = new MemoryServer();
 
     @AfterEach
@@ -122,10 +130,9 @@ class DumpGuardTest {
     @ParameterizedTest
     @ValueSource(strings = {"15", "18"})
     void anIndexThatAwaitsReindex_isDumped_andItsRowsCanBeUpdated(String version) {
-        var function = "create or replace function f(text) returns text immutable return ";
-        ask(function + "$1; create table t (s text, n int); insert into t values ('a'), ('A')");
+        ask(FUNCTION + "create table t (s text, n int); insert into t values ('a'), ('A')");
         ask("create unique index kept on t (f(s)); alter table t add exclude (f(s) with =)");
-        ask(function + "lower($1)");
+        ask("insert into folds default values");
         new OldData(server).invalidateIndexes();
         assertThat(ask("update t set n = 1")).contains("UPDATE 2");
         assertThat(ask("insert into t values ('a') on conflict (f(s)) do nothing"))
@@ -150,10 +157,9 @@ class DumpGuardTest {
 
     @Test
     void anIndexWhoseRebuildFailedInFormat3_isDumped_butNoUnfinishedOne() {
-        var function = "create or replace function f(text) returns text immutable return ";
-        ask(function + "$1; create table t (s text); insert into t values ('a'), ('A')");
+        ask(FUNCTION + "create table t (s text); insert into t values ('a'), ('A')");
         ask("create unique index kept on t (f(s))");
-        ask(function + "lower($1)");
+        ask("insert into folds default values");
         new OldData(server).invalidateIndexes();
         try (var dump = server.connect()) {
             assertThat(dump.ask("create unique index concurrently failed on t (lower(s))"))

@@ -57,13 +57,13 @@ class PrivilegesUpgradeTest {
                             connection.ask(
                                     """
                                     create role ann; set role ann; select from pg_proc limit 0; reset role;
-                                    grant select on pg_proc to ann; create extension pgcrypto;
-                                    grant execute on all functions in schema public to ann
+                                    grant select on pg_proc to ann; create extension pgcrypto
                                     """))
                     .doesNotContain("! ");
             for (var sql :
                     List.of(
                             "revoke select on pg_proc from public",
+                            "revoke execute on all functions in schema public from public",
                             "revoke execute on function md5(text) from public",
                             "alter system set ha.createrole_rules = 18")) {
                 replica.setFormat(4);

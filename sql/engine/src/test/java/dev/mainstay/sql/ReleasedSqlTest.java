@@ -71,44 +71,6 @@ class ReleasedSqlTest {
     }
 
     @Test
-    void vacuumAndAnalyze_warnAboutOptionsThatPostgresRefuses_andRun() {
-        run("create table t as select 1 as a");
-        assertThat(warnings("vacuum (nosuch, freeze maybe, parallel -1, index_cleanup auto) t"))
-                .containsExactly(
-                        "unrecognized VACUUM option \"nosuch\"",
-                        "freeze requires a Boolean value",
-                        "parallel workers for vacuum must be between 0 and 1024");
-        assertThat(warnings("vacuum (only_database_stats) t"))
-                .containsExactly("ONLY_DATABASE_STATS cannot be specified with a list of tables");
-        assertThat(warnings("vacuum (only_database_stats, analyze)"))
-                .containsExactly(
-                        "ONLY_DATABASE_STATS cannot be specified with other VACUUM options");
-        assertThat(run("select attname from pg_stats where tablename = 't'")).containsExactly("a");
-        assertThat(warnings("analyze (full) t"))
-                .containsExactly("unrecognized ANALYZE option \"full\"");
-        assertThat(warnings("vacuum (parallel 2, truncate false, skip_locked 1) t")).isEmpty();
-    }
-
-    @Test
-    void reindexClusterAndColumnSettings_warnAboutWhatPostgresRefuses() {
-        assertThat(warnings("create table t (a int compression pglz, b text compression zip)"))
-                .containsExactly(
-                        "column data type integer does not support compression",
-                        "invalid compression method \"zip\"");
-        run("create index hashed on t using hash (a)");
-        assertThat(
-                        warnings(
-                                "reindex (fast, tablespace far) table t; cluster t; cluster t using"
-                                        + " hashed"))
-                .containsExactly(
-                        "unrecognized REINDEX option \"fast\"",
-                        "tablespace \"far\" does not exist",
-                        "there is no previously clustered index for table \"t\"",
-                        "cannot cluster on index \"hashed\" because access method does not support"
-                                + " clustering");
-    }
-
-    @Test
     void theSettingsOfModules_warnAndStay_ifTheRoleOrTheValueIsWrong() {
         run("create role ann; grant create on schema public to ann; set role ann");
         var denied = "permission denied to set parameter \"auto_explain.log_min_duration\"";

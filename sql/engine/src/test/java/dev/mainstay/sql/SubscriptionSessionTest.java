@@ -133,17 +133,6 @@ class SubscriptionSessionTest {
     }
 
     @Test
-    void setExpression_warnsIfSubscribersHoldTheColumn() {
-        ask(
-                "alter table t add g int generated always as (k) stored; create publication a for"
-                        + " table t");
-        ask("create publication b for table t (k, g)");
-        client.notices.clear();
-        ask("alter table t alter g set expression as (k + 1)");
-        assertThat(client.notices).singleElement().asString().contains("\"b\" keep the old values");
-    }
-
-    @Test
     void aConsumerOfLocalChanges_getsNothingThatAWorkerHasApplied() {
         ask("create publication everything for all tables");
         ask("select pg_create_logical_replication_slot('o', 'pgoutput')");

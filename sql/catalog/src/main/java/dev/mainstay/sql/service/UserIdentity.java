@@ -1,6 +1,5 @@
 package dev.mainstay.sql.service;
 
-import dev.mainstay.sql.catalog.Relation;
 
 /// The roles under which a session runs: the session user, and the role whose privileges apply.
 public interface UserIdentity {
@@ -25,14 +24,10 @@ public interface UserIdentity {
     void runAs(int role, Runnable work);
 
     /// Like [#runAs], as a security-restricted operation: for code that the statement's user did
-    /// not ask to run. The work can leave nothing behind in the session. Unless the current role
-    /// has the privileges of `role`, the search path is `pg_catalog, pg_temp` meanwhile.
+    /// not ask to run. The work can leave nothing behind in the session. The search path is
+    /// `pg_catalog, pg_temp` meanwhile. Only under the rules of PostgreSQL 15 does a caller with
+    /// the privileges of `role` keep its own path.
     void runRestricted(int role, Runnable work);
-
-    /// Runs restricted work as a table's owner. The search path is replaced only if the current
-    /// role may be acting by the privilege MAINTAIN, so all that PostgreSQL 15 allows keeps its
-    /// path.
-    void runRestricted(Relation table, Runnable work);
 
     /// Throws 42501 inside [#runRestricted].
     ///

@@ -6,7 +6,6 @@ import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.txn.Transaction;
-import java.util.HashMap;
 import java.util.function.ToLongFunction;
 
 /// Gives work on the catalog its [DdlStatement], and restarts the work when it has to.
@@ -59,7 +58,7 @@ public final class DdlRunner {
             ToLongFunction<DdlStatement> work) {
         var transaction = context.transaction();
         int mark = transaction.savepoints().mark();
-        var failedRebuilds = new HashMap<Integer, String>();
+
         while (true) {
             // A new snapshot makes the transaction forget a request to end its waits for locks.
             Interrupts.check();
@@ -76,7 +75,7 @@ public final class DdlRunner {
                 editor.restartAtNewerName();
             }
             var ddl = new DdlStatement(context, editor);
-            ddl.failedRebuilds.putAll(failedRebuilds);
+
             try {
                 long rows = work.applyAsLong(ddl);
                 transaction.savepoints().release(mark);
@@ -86,9 +85,6 @@ public final class DdlRunner {
             } catch (SqlException e) {
                 ddl.sendNotices();
                 throw e;
-            } catch (RebuildFailure e) {
-                transaction.savepoints().restartAt(mark);
-                failedRebuilds.put(e.index, String.valueOf(e.getMessage()));
             } catch (CatalogChangedException e) {
                 transaction.savepoints().restartAt(mark);
                 if (!mayRestart) {
@@ -97,19 +93,6 @@ public final class DdlRunner {
                 }
                 takeSnapshot(transaction);
             }
-        }
-    }
-
-    /// Restarts the statement, in which the index keeps its values. The new definition is accepted,
-    /// as in PostgreSQL, so that the user can mend the rows and run REINDEX.
-    public static final class RebuildFailure extends RuntimeException {
-        private static final long serialVersionUID = 1;
-
-        final int index;
-
-        public RebuildFailure(int index, SqlException cause) {
-            super(cause.getMessage(), cause);
-            this.index = index;
         }
     }
 }

@@ -28,9 +28,7 @@ import dev.mainstay.sql.service.Progress;
 import dev.mainstay.sql.service.UserIdentity;
 import dev.mainstay.sql.table.rewrite.TableRewrite;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
@@ -47,9 +45,6 @@ public final class DdlStatement {
     public final CatalogEditor editor;
     public final ObjectLocks locks;
     public final StoredCalls calls;
-
-    /// The error of each index, by oid, that an earlier attempt of the statement could not rebuild.
-    public final Map<Integer, String> failedRebuilds = new HashMap<>();
 
     private final CatalogSnapshot before;
     private final List<Notice> notices = new ArrayList<>(0);

@@ -484,11 +484,6 @@ public final class SqlEngine implements Engine {
     }
 
     @Override
-    public void warnOfOmittedDomains(Relation table, List<Integer> columns, StatementContext work) {
-        OmittedDomainWarnings.send(table, columns, work.env());
-    }
-
-    @Override
     public boolean noteImport(Relation table, List<Column> columns, StatementContext work) {
         return ImportedStems.mayDiffer(columns, work.env().catalog(), work.settings().ddlRules())
                 && ImportedStems.searchBoth(table, ddl(work));

@@ -107,7 +107,7 @@ public final class AnalyzeTables {
         boolean isWanted = !statement.isVacuumcmd() || VacuumOptions.isOn(statement, "analyze");
         var what = statement.isVacuumcmd() ? "vacuum" : "analyze";
         var tables = new ArrayList<Relation>();
-        VacuumOptions.check(statement, work.env()::sendNotice);
+        VacuumOptions.check(statement);
         if (statement.rels().isEmpty() && !VacuumOptions.isOnlyDatabaseStats(statement)) {
             for (var relation : work.env().catalog().relations()) {
                 if (isStored(relation) && isOwn(relation, what)) {
@@ -218,7 +218,7 @@ public final class AnalyzeTables {
                 .allMatch(object -> object.expressions().isEmpty())) {
             compute.run();
         } else {
-            work.env().session().identity().runRestricted(table, compute);
+            work.env().session().identity().runRestricted(table.owner(), compute);
         }
         return found.getFirst();
     }

@@ -35,9 +35,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Executes REINDEX and CLUSTER: finds the tables, and checks that the user may maintain them. As
 /// in PostgreSQL, a statement that may concern several tables gives each a transaction of its own.
-///
-/// Release 0.3 has accepted more than PostgreSQL does. So such a statement also runs within a
-/// transaction block, and an option or an index that PostgreSQL refuses gives a warning.
 public final class ReindexAndCluster {
 
     private static final Phases IN_PLACE = Runnable::run;
@@ -105,19 +102,15 @@ public final class ReindexAndCluster {
                 relation == null
                         ? null
                         : check(relation, statement.kind() == ReindexObjectType.INDEX);
-        if (named != null && warnIfNoTable(named)) {
-            return;
+        if (named != null) {
+            checkIsTable(named);
         }
         boolean isSingle = named != null && !named.isPartitioned();
-        var each = isSingle ? IN_PLACE : ownTransactions(phases);
+        var each = isSingle ? IN_PLACE : ownTransactions("REINDEX " + statement.kind(), phases);
         boolean isConcurrent = statement.isConcurrent();
         boolean isSystem = statement.kind() == ReindexObjectType.SYSTEM;
         if (isConcurrent && (isSystem || (named != null && isBuiltIn(named)))) {
-            var refusal = SqlErrors.notSupported("cannot reindex system catalogs concurrently");
-            if (isSystem) {
-                throw refusal;
-            }
-            warn(refusal);
+            throw SqlErrors.notSupported("cannot reindex system catalogs concurrently");
         }
         if (isSingle && named != null && named.indexes().isEmpty() && !isBuiltIn(named)) {
             var what = isConcurrent ? "that can be reindexed concurrently" : "to reindex";
@@ -149,33 +142,25 @@ public final class ReindexAndCluster {
         return CatalogKeys.isBuiltIn(table.oid());
     }
 
-    private Phases ownTransactions(Phases phases) {
-        return env.session().backend().isOutsideBlock() ? phases : IN_PLACE;
+    private Phases ownTransactions(String command, Phases phases) {
+        env.session().backend().checkOutsideBlock(command);
+        return phases;
     }
 
-    private void warn(SqlException refusal) {
-        env.sendNotice(new Notice(Notice.Severity.WARNING, refusal));
-    }
-
-    /// Returns true after a warning if the relation is of a kind that has no indexes.
-    private boolean warnIfNoTable(Relation named) {
-        if (named.kind().isTable() || named.kind() == RelationKind.MATERIALIZED_VIEW) {
-            return false;
+    private static void checkIsTable(Relation named) {
+        if (!named.kind().isTable() && named.kind() != RelationKind.MATERIALIZED_VIEW) {
+            throw ObjectErrors.wrongKind(named.name(), "a table or materialized view");
         }
-        warn(ObjectErrors.wrongKind(named.name(), "a table or materialized view"));
-        return true;
     }
 
-    private void checkOptions(String command, List<DefElem> options, List<String> known) {
+    private static void checkOptions(String command, List<DefElem> options, List<String> known) {
         for (var option : options) {
             if (!known.contains(option.defname())) {
-                warn(
-                        SqlErrors.syntax(
-                                "unrecognized %s option \"%s\""
-                                        .formatted(command, option.defname())));
-            } else if (option.defname().equals("tablespace")
-                    && !"pg_default".equals(option.text())) {
-                warn(ObjectErrors.noTablespace(String.valueOf(option.text())));
+                throw SqlErrors.syntax(
+                        "unrecognized %s option \"%s\"".formatted(command, option.defname()));
+            }
+            if (option.defname().equals("tablespace") && !"pg_default".equals(option.text())) {
+                throw ObjectErrors.noTablespace(String.valueOf(option.text()));
             }
         }
     }
@@ -229,7 +214,7 @@ public final class ReindexAndCluster {
         checkOptions("CLUSTER", statement.params(), List.of("verbose"));
         var name = statement.relation();
         if (name == null) {
-            var each = ownTransactions(phases);
+            var each = ownTransactions("CLUSTER", phases);
             for (var table : indexed(0)) {
                 var index = table.index(table.flags().clusteredIndex());
                 if (index != null && mayMaintain(table)) {
@@ -239,15 +224,11 @@ public final class ReindexAndCluster {
             return;
         }
         var table = check(name, false);
-        if (statement.indexname() == null && warnIfNoTable(table)) {
-            return;
-        }
+        checkIsTable(table);
         var index = clusterIndex(table, statement.indexname());
-        if (index == null) {
-            return;
-        }
+
         if (table.isPartitioned()) {
-            var each = ownTransactions(phases);
+            var each = ownTransactions("CLUSTER", phases);
             for (var leaf : InheritanceTree.leaves(catalog, table)) {
                 var part = leaf.index(InheritanceTree.ownPart(catalog, leaf, index.oid()));
                 if (part != null && mayMaintain(leaf)) {
@@ -259,10 +240,10 @@ public final class ReindexAndCluster {
         }
     }
 
-    /// Returns the index to cluster on, or warns and returns null if there is no suitable one.
+    /// Returns the index to cluster on, and throws if the index is not suitable.
     ///
     /// @param name null for the index that the last CLUSTER has marked
-    private @Nullable Index clusterIndex(Relation table, @Nullable String name) {
+    private Index clusterIndex(Relation table, @Nullable String name) {
         for (var index : table.indexes()) {
             if (name == null
                     ? index.oid() == table.flags().clusteredIndex()
@@ -274,20 +255,16 @@ public final class ReindexAndCluster {
                                         ? "partial index \"%s\""
                                         : index.isValid() ? null : "invalid index \"%s\"";
                 if (refusal != null) {
-                    warn(
-                            SqlErrors.notSupported(
-                                    "cannot cluster on " + refusal.formatted(index.name())));
-                    return null;
+                    throw SqlErrors.notSupported(
+                            "cannot cluster on " + refusal.formatted(index.name()));
                 }
                 return index;
             }
         }
         if (name == null) {
-            warn(
-                    SqlErrors.undefinedObject(
-                            "there is no previously clustered index for table \"%s\""
-                                    .formatted(table.name())));
-            return null;
+            throw SqlErrors.undefinedObject(
+                    "there is no previously clustered index for table \"%s\""
+                            .formatted(table.name()));
         }
         if (catalog.tableOfIndex(table.namespace(), name) != null) {
             throw SqlErrors.wrongObjectType(

@@ -2,15 +2,12 @@ package dev.mainstay.sql.maintenance;
 
 import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.SessionStmt.VacuumStmt;
-import dev.mainstay.sql.error.Notice;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import java.util.Locale;
 import java.util.Set;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The options of VACUUM and ANALYZE. Release 0.3 has accepted every option and value, so what
-/// PostgreSQL refuses is a warning here.
+/// The options of VACUUM and ANALYZE.
 final class VacuumOptions {
 
     private static final String ONLY_DATABASE_STATS = "only_database_stats";
@@ -56,25 +53,21 @@ final class VacuumOptions {
 
     /// Returns whether the statement asks for no table at all.
     static boolean isOnlyDatabaseStats(VacuumStmt statement) {
-        return statement.isVacuumcmd()
-                && isOn(statement, ONLY_DATABASE_STATS)
-                && conflict(statement) == null;
+        return isOn(statement, ONLY_DATABASE_STATS);
     }
 
-    /// Sends PostgreSQL's error about each option as a warning.
-    static void check(VacuumStmt statement, Consumer<Notice> client) {
+    /// Throws for an option or a value that PostgreSQL refuses.
+    static void check(VacuumStmt statement) {
         for (var option : statement.options()) {
             var fault = fault(statement, option);
             if (fault != null) {
-                client.accept(Notice.warning(SqlState.SYNTAX_ERROR, fault));
+                throw SqlErrors.syntax(fault);
             }
         }
         var conflict = conflict(statement);
-        if (conflict != null && statement.isVacuumcmd() && isOn(statement, ONLY_DATABASE_STATS)) {
-            client.accept(
-                    Notice.warning(
-                            SqlState.FEATURE_NOT_SUPPORTED,
-                            "ONLY_DATABASE_STATS cannot be specified with " + conflict));
+        if (conflict != null && isOnlyDatabaseStats(statement)) {
+            throw SqlErrors.notSupported(
+                    "ONLY_DATABASE_STATS cannot be specified with " + conflict);
         }
     }
 

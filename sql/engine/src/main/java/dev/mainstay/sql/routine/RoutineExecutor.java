@@ -37,7 +37,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -278,7 +277,7 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
                         signature,
                         callee,
                         signature.results(catalog(), UNUSED),
-                        hasOwnSettings(callee) ? null : body(signature, catalog()),
+                        hasOwnSettings(callee) ? null : body(signature),
                         catalog().epoch());
         sites.put(caller, site);
         return site;
@@ -291,7 +290,7 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
 
     private RoutineResults run(RoutineCallSite site, @Nullable Object[] arguments) {
         var routine = site.signature.routine();
-        var ofCaller = site.body == null ? catalog() : null;
+
         return environment.within(
                 site.callee,
                 () -> {
@@ -299,7 +298,7 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
                     var results = site.shape.fresh(memory);
                     try {
                         if (site.body == null) {
-                            site.body = body(site.signature, Objects.requireNonNull(ofCaller));
+                            site.body = body(site.signature);
                         }
                         site.body.run(host, site, results, arguments);
                     } catch (StackOverflowError e) {
@@ -314,7 +313,7 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
         return StatementMemory.of(String.valueOf(host.env().setting("work_mem")));
     }
 
-    private Body body(Signature signature, CatalogView ofCaller) {
+    private Body body(Signature signature) {
         if (epoch != catalog().epoch() || bodies.size() > KEPT) {
             bodies.clear();
             epoch = catalog().epoch();
@@ -328,29 +327,10 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
         var key = new BodyKey(signature, catalog().hasShape18(), formats);
         var known = bodies.get(key);
         if (known == null || (known instanceof SqlBody sql && !sql.isReusable())) {
-            known = underOwnPath(catalog(), ofCaller, catalog -> translate(signature, catalog));
+            known = translate(signature, catalog());
             bodies.put(key, known);
         }
         return known;
-    }
-
-    /// Compiles a body under the search path of the routine's SET clause. Release 0.3 used the
-    /// caller's path, so that one is still tried for a body that would fail.
-    private static <T> T underOwnPath(
-            CatalogView own, CatalogView ofCaller, Function<CatalogView, T> compile) {
-        try {
-            return compile.apply(own);
-        } catch (SqlException e) {
-            boolean missesName = e.state().code().startsWith("42");
-            if (!missesName || own.searchPath().equals(ofCaller.searchPath())) {
-                throw e;
-            }
-            try {
-                return compile.apply(ofCaller);
-            } catch (SqlException _) {
-                throw e;
-            }
-        }
     }
 
     private Body translate(Signature signature, CatalogView catalog) {
@@ -375,20 +355,8 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
 
     /// Validates the body of a new routine, and throws its first error.
     ///
-    /// @param own the catalog under the search path of the routine's SET clause
-    public static void check(
-            Routine routine, CatalogView own, CatalogView ofSession, Formats formats) {
-        var _ =
-                underOwnPath(
-                        own,
-                        ofSession,
-                        catalog -> {
-                            check(routine, catalog, formats);
-                            return routine;
-                        });
-    }
-
-    private static void check(Routine routine, CatalogView catalog, Formats formats) {
+    /// @param catalog the catalog under the search path of the routine's SET clause
+    public static void check(Routine routine, CatalogView catalog, Formats formats) {
         var types = routine.parameters().stream().map(Routine.Parameter::type).toList();
         var signature = new Signature(routine, types, routine.returnType(), null, List.of());
         if (routine.language().equals("sql")) {

@@ -195,9 +195,6 @@ public interface Engine {
     /// Analyzes the WHERE clause of a COPY FROM, only to raise its errors.
     void checkCondition(Relation table, Expression where, StatementContext work);
 
-    /// Warns of each column that a COPY FROM has left NULL against its domain.
-    void warnOfOmittedDomains(Relation table, List<Integer> columns, StatementContext work);
-
     /// Prepares text search for rows that come from another server. Returns whether the catalog has
     /// changed.
     boolean noteImport(Relation table, List<Column> columns, StatementContext work);

@@ -2,12 +2,11 @@ package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.access.RolePrivileges;
-import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView;
-import dev.mainstay.sql.catalog.InheritanceTree;
-import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.kind.DdlRules;
 import dev.mainstay.sql.service.UserIdentity;
+import dev.mainstay.sql.setting.ServerVersion;
 import dev.mainstay.sql.setting.SettingList;
 import java.util.HashMap;
 import java.util.Map;
@@ -126,26 +125,7 @@ public final class SessionIdentity implements UserIdentity {
 
     @Override
     public void runRestricted(int role, Runnable work) {
-        runRestricted(role, !isMemberOf(role), work);
-    }
-
-    @Override
-    public void runRestricted(Relation table, Runnable work) {
-        var catalog = context.env.latestCatalog();
-        var user = catalog.role(currentRole());
-        var schema = catalog.namespace(table.namespace());
-        var tables = InheritanceTree.withAncestors(catalog, table);
-        boolean isOwner =
-                tables.stream().anyMatch(one -> isMemberOf(one.owner()))
-                        || isMemberOf(BuiltInObjects.DATABASE_OWNER)
-                        || (schema != null && isMemberOf(schema.owner()));
-        boolean isMaintainer =
-                user == null
-                        || tables.stream().anyMatch(new RolePrivileges(catalog, user)::mayMaintain);
-        runRestricted(table.owner(), isMaintainer && !isOwner, work);
-    }
-
-    private void runRestricted(int role, boolean replacesPath, Runnable work) {
+        boolean replacesPath = !isMemberOf(role) || hasMaintenancePathOf17();
         boolean was = isRestricted;
         boolean wasReplaced = isPathReplaced;
         isRestricted = true;
@@ -162,6 +142,15 @@ public final class SessionIdentity implements UserIdentity {
             isRestricted = was;
             isPathReplaced = wasReplaced;
         }
+    }
+
+    /// Returns whether maintenance gets a safe search path even from the owner, as it does since
+    /// PostgreSQL 17.
+    private boolean hasMaintenancePathOf17() {
+        var rules = context.settings.ddlRules();
+        return rules == DdlRules.AUTO
+                ? context.settings.version() == ServerVersion.V18
+                : rules.isAtLeast(DdlRules.V17);
     }
 
     boolean isPathReplaced() {

@@ -173,7 +173,7 @@ final class IndexPhases {
                     }
                     ddl.identity()
                             .runRestricted(
-                                    table,
+                                    table.owner(),
                                     () -> check.repairSome(ddl.rewriteContext(), table, index));
                 });
             } while (check.advance());
@@ -190,7 +190,7 @@ final class IndexPhases {
             show(ddl.context, "index validation: scanning table");
             ddl.identity()
                     .runRestricted(
-                            table,
+                            table.owner(),
                             () -> ddl.rewrite().checkExclusion(ddl.rewriteContext(), table, copy));
         });
     }

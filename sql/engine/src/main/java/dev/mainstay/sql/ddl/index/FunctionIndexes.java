@@ -11,11 +11,9 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Reference;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.UserOperator;
-import dev.mainstay.sql.ddl.DdlRunner;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
@@ -29,7 +27,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Rebuilds the indexes that call a function whose results may have changed. PostgreSQL leaves that
-/// to the user, but migrations that were written for release 0.3 rely on the rebuild.
+/// to the user, and its scans miss rows meanwhile. A change fails if its rebuild does.
 public final class FunctionIndexes {
 
     private final DdlStatement ddl;
@@ -58,7 +56,7 @@ public final class FunctionIndexes {
                 if (table.references().stream()
                         .anyMatch(
                                 use -> use.dependent() == index.oid() && isCallOf(use, changed))) {
-                    rebuildOrWarn(table(oid), index);
+                    rebuildIndex(table(oid), index);
                 }
             }
         }
@@ -83,7 +81,7 @@ public final class FunctionIndexes {
                 if (index.isValid()
                         && !meaning(index, table, before)
                                 .equals(meaning(index, table, ddl.view()))) {
-                    rebuildOrWarn(table(table.oid()), index);
+                    rebuildIndex(table(table.oid()), index);
                 }
             }
         }
@@ -107,20 +105,15 @@ public final class FunctionIndexes {
                         || table.namespace() == ddl.context.catalog().temporaryNamespace());
     }
 
-    private void rebuildOrWarn(Relation table, Index index) {
-        var failure = ddl.failedRebuilds.get(index.oid());
-        if (failure != null) {
-            // As in PostgreSQL the index stays valid, so ON CONFLICT and pg_dump still find it.
-            ddl.warn(
-                    SqlState.WARNING,
-                    "index \"%s\" keeps the old function's values until REINDEX succeeds: %s"
-                            .formatted(index.name(), failure));
-            return;
-        }
+    private void rebuildIndex(Relation table, Index index) {
         try {
             new Reindex(ddl).run(table, List.of(index));
         } catch (SqlException e) {
-            throw e.isOfSessionOrNode() ? e : new DdlRunner.RebuildFailure(index.oid(), e);
+            throw e.isOfSessionOrNode()
+                    ? e
+                    : e.withHint(
+                            "Index \"%s\" must be rebuilt for the new definition. Correct the rows, or drop the index first."
+                                    .formatted(index.name()));
         }
         ddl.notice(
                 "rebuilt index \"%s\", which calls the changed function".formatted(index.name()));

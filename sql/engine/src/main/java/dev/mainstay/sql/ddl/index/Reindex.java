@@ -65,7 +65,9 @@ public final class Reindex {
             var before = table;
 
             ddl.identity()
-                    .runRestricted(before, () -> new TableRebuild(ddl).clearDroppedColumns(before));
+                    .runRestricted(
+                            before.owner(),
+                            () -> new TableRebuild(ddl).clearDroppedColumns(before));
             return;
         }
         run(
@@ -99,7 +101,7 @@ public final class Reindex {
         ddl.lock(table, TableLockMode.SHARE);
         indexes.forEach(index -> checkUnused(table, index));
         // Index expressions and generated columns may call functions of the table's owner.
-        ddl.identity().runRestricted(table, () -> build(table, indexes));
+        ddl.identity().runRestricted(table.owner(), () -> build(table, indexes));
     }
 
     /// A running write would miss the new entries. A query that only reads goes on with the old

@@ -45,7 +45,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.stream.Collectors;
 
 /// GRANT, REVOKE and ALTER DEFAULT PRIVILEGES.
 public final class GrantDdl {
@@ -130,22 +129,13 @@ public final class GrantDdl {
     }
 
     private List<Target> builtInFunctions(ObjectType type, int namespace) {
-        var found =
-                BuiltInProcedures.withExtensions().stream()
-                        .filter(one -> RoutineNames.covers(type, one.kind()))
-                        .filter(one ->
-                                ExtensionMembers.namespace(one.oid(), one.namespace(), ddl.view())
-                                        == namespace)
-                        .map(one -> BuiltInFunctionGrants.target(one.oid(), ddl.view()))
-                        .collect(Collectors.toCollection(ArrayList::new));
-        if (!ddl.context.transaction().store().allows(Feature.BUILT_IN_PRIVILEGES)
-                && found.removeIf(GrantDdl::needsFormat5)) {
-            ddl.warn(
-                    SqlState.WARNING,
-                    "built-in functions keep their privileges, because the upgrade is not"
-                            + " finished");
-        }
-        return found;
+        return BuiltInProcedures.withExtensions().stream()
+                .filter(one -> RoutineNames.covers(type, one.kind()))
+                .filter(one ->
+                        ExtensionMembers.namespace(one.oid(), one.namespace(), ddl.view())
+                                == namespace)
+                .map(one -> BuiltInFunctionGrants.target(one.oid(), ddl.view()))
+                .toList();
     }
 
     /// Of the built-in functions, release 0.4 obeys the ACL only for those of `amcheck`.

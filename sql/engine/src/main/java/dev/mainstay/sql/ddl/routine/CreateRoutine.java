@@ -94,8 +94,7 @@ public final class CreateRoutine {
             ddl.calls.checkBody(routine.source(), ddl.view());
         }
         if (!"off".equals(ddl.context.env().setting("check_function_bodies"))) {
-            RoutineExecutor.check(
-                    routine, viewOf(routine), ddl.view(), ddl.context.env().formats());
+            RoutineExecutor.check(routine, viewOf(routine), ddl.context.env().formats());
         }
     }
 

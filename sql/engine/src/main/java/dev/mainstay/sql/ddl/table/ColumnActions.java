@@ -45,11 +45,7 @@ final class ColumnActions {
             case AlterTableCmd.SetStorage(var name, var storage) -> setStorage(name, storage);
             case AlterTableCmd.SetCompression(var name, var method) -> {
                 var column = table.column(name);
-                setUnlessInvalid(
-                        column,
-                        "compression",
-                        method,
-                        ColumnDdl.compression(ddl, column.type(), method));
+                set(column, "compression", ColumnDdl.compression(ddl, column.type(), method));
             }
             case AlterTableCmd.ColumnOptions(var name, var options, var isReset) -> {
                 var column = table.column(name);
@@ -69,16 +65,7 @@ final class ColumnActions {
 
     private void setStorage(String name, String storage) {
         var column = table.column(name);
-        setUnlessInvalid(
-                column, "storage", storage, ColumnDdl.storage(ddl, column.type(), storage));
-    }
-
-    /// @param checked null for the default, and for an invalid value, which changes nothing
-    private void setUnlessInvalid(
-            Column column, String setting, String written, @Nullable String checked) {
-        if (checked != null || written.equalsIgnoreCase("default")) {
-            set(column, setting, checked);
-        }
+        set(column, "storage", ColumnDdl.storage(ddl, column.type(), storage));
     }
 
     private void set(Column column, String setting, @Nullable String value) {

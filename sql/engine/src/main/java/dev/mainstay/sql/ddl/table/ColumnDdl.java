@@ -119,45 +119,34 @@ public final class ColumnDdl {
                     case "external" -> "e";
                     case "extended" -> "x";
                     case "main" -> "m";
-                    default -> {
-                        ddl.warn(
-                                SqlState.INVALID_PARAMETER_VALUE,
-                                "invalid storage type \"" + mode + "\"");
-                        yield null;
-                    }
+                    default ->
+                            throw SqlErrors.invalidParameter(
+                                    "invalid storage type \"" + mode + "\"");
                 };
-        return letter == null
-                        || letter.equals("p")
-                        || isToastable(ddl, type, "can only have storage PLAIN")
-                ? letter
-                : null;
+        if (letter != null && !letter.equals("p")) {
+            checkToastable(ddl, type, "can only have storage PLAIN");
+        }
+        return letter;
     }
 
-    /// Checks a compression method, and returns null for the default. Like [#storage], it warns and
-    /// takes the default where PostgreSQL fails, because release 0.3 has accepted any value.
+    /// Checks a compression method, and returns null for the default.
     static @Nullable String compression(DdlStatement ddl, int type, @Nullable String method) {
-        if (method == null
-                || method.equals("default")
-                || !isToastable(ddl, type, "does not support compression")) {
+        if (method == null || method.equals("default")) {
             return null;
         }
+        checkToastable(ddl, type, "does not support compression");
         if (!method.matches("pglz|lz4")) {
-            ddl.warn(
-                    SqlState.INVALID_PARAMETER_VALUE,
-                    "invalid compression method \"" + method + "\"");
-            return null;
+            throw SqlErrors.invalidParameter("invalid compression method \"" + method + "\"");
         }
         return method;
     }
 
-    /// Returns whether a type has variable length, and warns if not.
-    private static boolean isToastable(DdlStatement ddl, int type, String otherwise) {
-        boolean isPlain = TypeStorage.of(type, ddl.view()).storage() == 'p';
-        if (isPlain) {
+    /// Throws unless a type has variable length.
+    private static void checkToastable(DdlStatement ddl, int type, String otherwise) {
+        if (TypeStorage.of(type, ddl.view()).storage() == 'p') {
             var name = new StoredSqlWriter(ddl).typeName(type);
-            ddl.warn(SqlState.FEATURE_NOT_SUPPORTED, "column data type " + name + " " + otherwise);
+            throw SqlErrors.notSupported("column data type " + name + " " + otherwise);
         }
-        return !isPlain;
     }
 
     /// Gives a column a type, with that type's storage and compression.

@@ -10,7 +10,6 @@ import dev.mainstay.sql.catalog.NotNullConstraint;
 import dev.mainstay.sql.ddl.replication.ReplicaIdentityDdl;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.DdlRules;
 import dev.mainstay.sql.kind.IdentityKind;
 import org.jspecify.annotations.Nullable;
@@ -68,11 +67,11 @@ final class NotNullActions {
                 || rules == DdlRules.V18) {
             return constraint != null;
         }
-        if (rules == DdlRules.AUTO) {
-            table.ddl.warn(
-                    SqlState.WARNING,
-                    "NOT NULL constraint \"%s\" stays: to drop it, omit IF EXISTS or set ha.ddl_rules to 18"
-                            .formatted(drop.name()));
+        if (rules == DdlRules.AUTO && table.ddl.view().hasShape18()) {
+            throw SqlErrors.wrongState(
+                            "PostgreSQL 18 drops NOT NULL constraint \"%s\", and older versions skip it"
+                                    .formatted(drop.name()))
+                    .withHint("Omit IF EXISTS, or set ha.ddl_rules to 18 or 15.");
         }
         return false;
     }

@@ -2,11 +2,9 @@ package dev.mainstay.sql.ddl.table;
 
 import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Publication;
-import dev.mainstay.sql.catalog.PublishedTable;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.error.SqlErrors;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.DdlRules;
 
 /// What SET EXPRESSION means for a published table. As in PostgreSQL, no subscriber hears of the
@@ -15,8 +13,7 @@ final class PublishedExpressions {
 
     private PublishedExpressions() {}
 
-    /// Warns if subscribers hold the column's old values. The rules of 18 refuse a virtual column,
-    /// which a row filter may read.
+    /// Refuses, under the rules of 18, a virtual column, which a row filter may read.
     static void checkChange(DdlStatement ddl, Relation table, Column column) {
         var catalog = ddl.view();
         for (var publication : Publication.all(catalog)) {
@@ -29,17 +26,6 @@ final class PublishedExpressions {
                         .withDetail(
                                 "Column \"%s\" of relation \"%s\" is a virtual generated column."
                                         .formatted(column.name(), table.name()));
-            }
-            if (publication.covers(catalog, table)
-                    && PublishedTable.columns(
-                                    catalog, publication, publication.publishedAs(catalog, table))
-                            .stream()
-                            .anyMatch(sent -> sent.name().equals(column.name()))) {
-                ddl.warn(
-                        SqlState.WARNING,
-                        ("subscribers of publication \"%s\" keep the old values of column \"%s\","
-                             + " and may miss updates and deletes until they copy the table again")
-                                .formatted(publication.name(), column.name()));
             }
         }
     }

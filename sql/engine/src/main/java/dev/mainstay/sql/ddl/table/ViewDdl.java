@@ -290,7 +290,19 @@ public final class ViewDdl {
         var table = draft.build();
         ddl.put(table);
 
-        return into.skipData() ? -1 : ddl.rewrite().fill(ddl.rewriteContext(), table, query);
+        if (into.skipData()) {
+            return -1;
+        }
+        if (!isView) {
+            return ddl.rewrite().fill(ddl.rewriteContext(), table, query);
+        }
+        // The first rows of a materialized view are computed as those of a later REFRESH.
+        var rows = new long[1];
+        ddl.identity()
+                .runRestricted(
+                        table.owner(),
+                        () -> rows[0] = ddl.rewrite().fill(ddl.rewriteContext(), table, query));
+        return rows[0];
     }
 
     public void refresh(RefreshMatViewStmt statement) {

@@ -195,7 +195,7 @@ final class CopyCommand {
         load.finish();
         reader.finish();
         if (rows > 0) {
-            context.engine().warnOfOmittedDomains(table, numbers, context.work());
+
             if (context.engine().noteImport(table, columns, context.work())) {
                 context.env.forgetCatalog();
             }

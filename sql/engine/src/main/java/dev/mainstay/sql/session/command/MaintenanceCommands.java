@@ -6,6 +6,7 @@ import dev.mainstay.sql.ast.SessionStmt.DiscardMode;
 import dev.mainstay.sql.ast.SessionStmt.DiscardStmt;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.session.RunningStatement;
 import dev.mainstay.sql.session.SessionContext;
@@ -132,7 +133,11 @@ final class MaintenanceCommands {
             throw SqlErrors.denied("access to library \"" + library + "\" is not allowed");
         }
         if (!BuiltInLibraries.contains(library)) {
-            context.warn(SqlState.WARNING, "LOAD has no effect: \"" + library + "\" is not loaded");
+            throw new SqlException(
+                            SqlState.UNDEFINED_FILE,
+                            "could not access file \"%s\": No such file or directory"
+                                    .formatted(library))
+                    .withDetail("Mainstay loads no libraries.");
         }
         return RunningStatement.done("LOAD");
     }

@@ -135,7 +135,10 @@ public final class StoredRewrite implements TableRewrite {
     @Override
     public void fill(Context context, Relation table, Index index) {
         // Index expressions may call functions of the table's owner.
-        context.env().session().identity().runRestricted(table, () -> build(context, table, index));
+        context.env()
+                .session()
+                .identity()
+                .runRestricted(table.owner(), () -> build(context, table, index));
         if (index.isValid()) {
             var from = TableLayout.prefix(table.storage());
             var newer = context.transaction().tables().newerIndexes;
