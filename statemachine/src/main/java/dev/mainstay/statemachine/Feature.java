@@ -29,7 +29,10 @@ public enum Feature {
     ARCHIVE_GENERATIONS(5, "a new generation of names in the archive"),
 
     /// Release 0.4 would postpone all but the first of these commands.
-    SHARED_INTENT_ENTRIES(IntentSchedule.SHARING_FORMAT, "several large transactions in one entry");
+    SHARED_INTENT_ENTRIES(IntentSchedule.SHARING_FORMAT, "several large transactions in one entry"),
+
+    /// Release 0.5 would drop the letter from an ACL that it changes.
+    HISTORY_PRIVILEGE(6, "the privilege HISTORY");
 
     /// The newest format that this build reads. A new feature takes this number until a build with
     /// it is released; the first feature after a release raises it.

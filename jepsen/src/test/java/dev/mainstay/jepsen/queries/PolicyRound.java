@@ -122,6 +122,7 @@ final class PolicyRound {
                             .replace("@", table));
         }
         command("grant all on all tables in schema random_queries to public");
+        var _ = servers.askMainstay("grant history on a, b to public");
     }
 
     private void createTable(String table) {

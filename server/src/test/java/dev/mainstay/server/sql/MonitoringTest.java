@@ -77,6 +77,12 @@ class MonitoringTest {
             rows(session, "SET ROLE other");
             assertThat(rows(session, lost)).isEmpty();
             assertThat(rows(session, "SELECT outcome FROM ha.lost_commits")).hasSize(1);
+            rows(session, "RESET ROLE; GRANT SELECT ON t TO other; SET ROLE other");
+            assertThat(rows(session, lost)).isEmpty();
+            rows(session, "RESET ROLE; GRANT HISTORY ON t TO other; SET ROLE other");
+            assertThat(rows(session, lost)).hasSize(2);
+            rows(session, "RESET ROLE; ALTER TABLE t ENABLE ROW LEVEL SECURITY; SET ROLE other");
+            assertThat(rows(session, lost)).isEmpty();
         }
     }
 

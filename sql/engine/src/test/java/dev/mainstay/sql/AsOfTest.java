@@ -297,16 +297,18 @@ class AsOfTest {
         createRows();
         run(
                 "create role gone; create role late; create role owner; create role heir; grant"
-                        + " select on t to gone");
-        run("create table d (a int); alter table d owner to owner; grant select on d to late");
+                        + " select, history on t to gone");
+        run(
+                "create table d (a int); alter table d owner to owner; grant select, history on d"
+                    + " to late");
         run("create view wide as select k from t");
         run("create function f() returns int security definer language sql as 'select 1'");
         var point = now();
-        run("revoke select on t from gone; grant select (k) on t to late");
+        run("revoke select on t from gone; grant select (k), history on t to late");
         run("alter table d owner to heir");
         run("drop table d; drop function f");
         run("create or replace view wide as select k from t where k = 1");
-        run("grant select on wide to late");
+        run("grant select, history on wide to late");
 
         for (var isSession : List.of(false, true)) {
             var then = isSession ? "" : " for system_time as of " + point;
@@ -325,13 +327,101 @@ class AsOfTest {
     }
 
     @Test
+    void withoutHistory_everyWayToThePastIsClosed() {
+        createRows();
+        run(
+                """
+                create view whole as table t; create materialized view kept as table t; analyze t;
+                create function key() returns text return 'old key'; select lo_from_bytea(7, 'old')\
+                """);
+        var point = "'" + ask("select ha.snapshot_lsn()") + "'";
+        run(
+                """
+                update t set v = 'masked'; refresh materialized view kept; select lo_put(7, 0, 'new');
+                create or replace function key() returns text return '';
+                create role app; grant all on t, whole, kept, ha.kv to app;
+                grant all on schema public to app; grant all on large object 7 to app;
+                grant pg_read_all_data to app\
+                """);
+
+        for (var sql :
+                List.of(
+                        "select from t for system_time as of %s",
+                        "explain select from kept for system_time as of %s",
+                        "select from ha.kv for system_time as of %s",
+                        "select from ha.changes(%s)",
+                        "select from ha.changes(%s, '{t}')",
+                        "call ha.rewind_table('t', %s::pg_lsn)")) {
+            assertThat(as("app", sql.formatted(point))).as(sql).startsWith("! 42501");
+        }
+        run("set role app; set ha.as_of = " + point);
+        assertThat(ask("select prosrc, key() from pg_proc where proname = 'key'"))
+                .startsWith("! 42501 permission denied to read the past of database");
+
+        // One table's past lets a role use the past catalog, but opens no other table.
+        run("reset ha.as_of; reset role; grant history on kept to app");
+        run("set role app; set ha.as_of = " + point);
+        assertThat(ask("select max(v) from kept")).isEqualTo("c");
+        assertThat(ask("select count(*) from pg_stats where tablename = 't'")).isEqualTo("0");
+        for (var sql :
+                List.of(
+                        "table t",
+                        "table whole",
+                        "copy t to stdout",
+                        "table ha.kv",
+                        "table pg_statistic",
+                        "table pg_largeobject",
+                        "select lo_get(7)")) {
+            assertThat(ask(sql)).as(sql).startsWith("! 42501");
+        }
+    }
+
+    @Test
+    void history_isGrantedAndRevokedLikeOtherPrivileges() {
+        var then = createRows();
+        run("create role owner; create role lead; create role app; alter table t owner to owner");
+        run("delete from t; grant select on t to lead");
+        var count = "select count(*) from t" + then;
+        assertThat(as("owner", count)).isEqualTo("3");
+
+        as("owner", "grant history on t to lead with grant option");
+        as("lead", "grant history on t to app");
+        assertThat(as("lead", count)).isEqualTo("3");
+        assertThat(as("app", count)).startsWith("! 42501");
+        run("grant select on t to app");
+        assertThat(as("app", count)).isEqualTo("3");
+        assertThat(ask("select relacl from pg_class where relname = 't'"))
+                .isEqualTo("{owner=arwdDxt/owner,lead=r/owner,app=r/owner}");
+
+        run("revoke all on t from lead cascade");
+        assertThat(as("app", count)).startsWith("! 42501");
+        run("alter default privileges grant history on tables to app; create table later ()");
+        assertThat(ask("select has_table_privilege('app', 'later', 'history')")).isEqualTo("t");
+    }
+
+    @Test
+    void aView_lendsOnlyTheHistoryOfItsOwner() {
+        createRows();
+        run("create role app; create role lead; grant select on t to app");
+        run("create view own as table t; alter view own owner to app");
+        run("grant select, history on own to lead");
+        var asOf = "set ha.as_of = " + now();
+
+        run(asOf);
+        assertThat(as("app", "table own")).isEqualTo("! 42501 permission denied for table t");
+        run("reset ha.as_of; grant history on t to app");
+        run(asOf);
+        assertThat(as("lead", "select count(*) from own")).isEqualTo("3");
+    }
+
+    @Test
     void accessThatWasTakenAwayWithoutRevoke_doesNotReturn() {
         createRows();
         run("create role app; create schema hidden; create table moved (a int)");
         run("create view inside as select k from t; create view outside as table inside");
         run("create function shows(int) returns bool return true");
         run("create view filtered as select k from t where shows(k); create view same as table t");
-        run("grant select on moved, outside, filtered, same to app");
+        run("grant select, history on moved, outside, filtered, same to app");
         run(
                 "create function n() returns bigint security definer as 'select count(*) from"
                         + " inside' language sql");

@@ -199,7 +199,7 @@ class ChangesTest {
     @Test
     void aTable_isFollowedByThoseWhoMayReadIt() {
         ask("create role bob login; create table open (a int); create table shut (a int)");
-        ask("grant select on open to bob");
+        ask("grant select, history on open to bob");
         var begin = position();
         ask("insert into open values (1); insert into shut values (2)");
 

@@ -58,7 +58,7 @@ class RowSecurityTest {
     void createTable() {
         run(
                 "create role ann; create table t (k int primary key, tenant int); grant all on t to"
-                        + " public");
+                        + " public; grant history on t to public");
         run("insert into t values (1, 1), (2, 2), (3, 1)");
         then = "'" + ask("select ha.snapshot_lsn()") + "'";
         run("alter table t enable row level security");
@@ -135,7 +135,9 @@ class RowSecurityTest {
 
     @Test
     void theLastPolicies_guardADroppedTable() {
-        run("insert into t values (4, 1), (5, 2); grant pg_read_all_data to ann");
+        run(
+                "insert into t values (4, 1), (5, 2); alter table t owner to ann, force row level"
+                    + " security");
         run("create policy p on t using (tenant = 2)");
         run("drop table t");
 

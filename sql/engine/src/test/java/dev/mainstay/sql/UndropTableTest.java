@@ -521,7 +521,7 @@ class UndropTableTest {
                 create role app; create role job; set ha.ddl_rules = 17;
                 create table t (k int generated always as identity) partition by list (k);
                 create table part partition of t default; grant all on t, part to app with grant option;
-                reset ha.ddl_rules; revoke delete on t from app; grant maintain on t to job;
+                reset ha.ddl_rules; revoke delete on t from app; grant maintain on t to job; grant history on t, part to app, job;
                 revoke maintain on t from postgres; revoke grant option for select on part from app\
                 """);
         var acls = "select relacl from pg_class where relname in ('t', 'part') order by relname";
@@ -530,6 +530,10 @@ class UndropTableTest {
         db.run("drop table t");
         assertThat(undrop("'t'")).isEqualTo("CALL");
         assertThat(db.run(both)).isEqualTo(before);
+        for (var role : List.of("app", "job")) {
+            assertThat(db.run("select has_table_privilege('%s', 't', 'history')".formatted(role)))
+                    .isEqualTo("t");
+        }
         assertThat(db.ask("insert into part values (1)")).startsWith("! 428C9");
         assertThat(db.run("select current_setting('ha.ddl_rules')")).isEqualTo("auto");
     }

@@ -46,7 +46,7 @@ class VirtualColumnsTest {
     void changes_leaveTheColumnOut_butPoliciesSeeIt() {
         db.run(
                 """
-                create role reader; grant select on t to reader; alter table t enable row level security;
+                create role reader; grant select, history on t to reader; alter table t enable row level security;
                 create policy low on t using (v < 10)
                 """);
         var begin = db.run("select ha.snapshot_lsn()");

@@ -133,6 +133,27 @@ public final class AccessControl {
         }
     }
 
+    /// Checks that the role may use a past catalog, whose function bodies, defaults and comments
+    /// may have values that were removed since. The role must own the database, or be able to read
+    /// the past of one of its relations.
+    public static void checkPastCatalog(CatalogView past, int user) {
+        var role = unlessSuperuser(past, user);
+        if (role == null) {
+            return;
+        }
+        var rights = new RolePrivileges(past, role);
+        if (!rights.hasPrivilegesOf(past.currentDatabase().owner())
+                && past.relations().stream()
+                        .filter(relation -> relation.session() == 0)
+                        .map(relation -> RolePrivileges.table(relation, 0))
+                        .noneMatch(table -> rights.has(table, AclPrivilege.HISTORY, false))) {
+            throw SqlErrors.denied(
+                            "permission denied to read the past of database "
+                                    + past.currentDatabase().name())
+                    .withDetail("ha.as_of needs the privilege HISTORY on a relation of that time.");
+        }
+    }
+
     /// Checks that the role may run a SECURITY DEFINER routine in the past, which only its owner
     /// may. The routine would lend its owner's access to dropped tables and old views, and would
     /// accept old passwords.
@@ -191,9 +212,20 @@ public final class AccessControl {
             var privilege = AclPrivilege.of(letter);
             if (!rights.has(RolePrivileges.table(relation, 0), privilege, false)
                     && !hasByColumn(relation, access, privilege)) {
-                throw denied(kind(relation), relation.name());
+                throw rights.isClosedPast(RolePrivileges.table(relation, 0))
+                        ? deniedPast(relation)
+                        : denied(kind(relation), relation.name());
             }
         }
+    }
+
+    /// Returns the error for a role that lacks HISTORY.
+    public static SqlException deniedPast(Relation relation) {
+        return denied(kind(relation), relation.name())
+                .withDetail(
+                        "Reading the past or the changes of a relation needs the privilege"
+                            + " HISTORY.")
+                .withHint("The owner can GRANT HISTORY, which GRANT ALL does not include.");
     }
 
     private static String kind(Relation relation) {

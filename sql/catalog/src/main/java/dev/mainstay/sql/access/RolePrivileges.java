@@ -1,6 +1,7 @@
 package dev.mainstay.sql.access;
 
 import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
 import dev.mainstay.sql.catalog.CatalogView.Role;
@@ -17,6 +18,7 @@ import dev.mainstay.sql.kind.AclKind;
 import dev.mainstay.sql.kind.AclPrivilege;
 import dev.mainstay.sql.kind.RelationKind;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The privileges of one role: its own, PUBLIC's, and those it inherits from other roles.
@@ -25,6 +27,11 @@ public final class RolePrivileges {
 
     private static final int READ_ALL = 6181;
     private static final int WRITE_ALL = 6182;
+
+    /// The built-in relations that hold users' values: `ha.kv`, `pg_largeobject`, `pg_statistic`
+    /// and `pg_statistic_ext_data`.
+    private static final Set<Integer> WITH_VALUES =
+            Set.of(BuiltInObjects.ETCD_KEYS, 2613, 2619, 3429);
 
     private final CatalogView catalog;
     private final Role role;
@@ -100,10 +107,16 @@ public final class RolePrivileges {
         if (role.isSuperuser()) {
             return true;
         }
+        if (privilege == AclPrivilege.SELECT && isClosedPast(target)) {
+            return false;
+        }
         if (!withOption && hasOnAll(target, privilege)) {
             return true;
         }
         boolean isOwner = roles().contains(target.owner);
+        if (privilege == AclPrivilege.HISTORY && isOwner) {
+            return true;
+        }
         if (privilege == AclPrivilege.MAINTAIN
                 && maintainsWithoutGrant(target, isOwner, withOption)) {
             return true;
@@ -119,6 +132,20 @@ public final class RolePrivileges {
             }
         }
         return false;
+    }
+
+    /// Returns whether the catalog is a past one, and the role may not read an object's old values.
+    /// SELECT then counts for nothing, so queries, COPY and `pg_stats` need no check of their own.
+    boolean isClosedPast(Target target) {
+        return catalog.pastRevision() != 0
+                && switch (target.kind) {
+                    case RELATION, COLUMN ->
+                            (CatalogKeys.isUserDefined(target.object)
+                                            || WITH_VALUES.contains(target.object))
+                                    && !has(target.whole(), AclPrivilege.HISTORY, false);
+                    case LARGE_OBJECT -> !hasPrivilegesOf(target.owner);
+                    default -> false;
+                };
     }
 
     private boolean maintainsWithoutGrant(Target target, boolean isOwner, boolean withOption) {

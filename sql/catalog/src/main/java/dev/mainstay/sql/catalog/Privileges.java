@@ -10,12 +10,21 @@ import java.util.List;
 public final class Privileges {
 
     public static final String MAINTAIN = "m";
+    public static final String HISTORY = "H";
+
+    /// The letters of all privileges, in display order.
+    public static final String LETTERS = AclItem.LETTERS + HISTORY;
 
     private Privileges() {}
 
     /// Returns the letters of all privileges that can be granted on a kind of object.
     public static String grantable(AclKind kind) {
-        return kind == AclKind.RELATION ? all(kind) + MAINTAIN : all(kind);
+        return kind == AclKind.RELATION ? all(kind) + MAINTAIN + HISTORY : all(kind);
+    }
+
+    /// Returns the letters that ALL stands for. Only a GRANT that names HISTORY opens the past.
+    public static String ofKeywordAll(AclKind kind, boolean isGrant) {
+        return without(grantable(kind), isGrant ? HISTORY : "");
     }
 
     /// Returns the letters of the privileges that a kind of object has in PostgreSQL 15, which are
@@ -61,9 +70,9 @@ public final class Privileges {
     /// Returns the letters in display order, without duplicates.
     public static String sorted(String letters) {
         var sorted = new StringBuilder();
-        for (int i = 0; i < AclItem.LETTERS.length(); i++) {
-            if (letters.indexOf(AclItem.LETTERS.charAt(i)) >= 0) {
-                sorted.append(AclItem.LETTERS.charAt(i));
+        for (int i = 0; i < LETTERS.length(); i++) {
+            if (letters.indexOf(LETTERS.charAt(i)) >= 0) {
+                sorted.append(LETTERS.charAt(i));
             }
         }
         return sorted.toString();

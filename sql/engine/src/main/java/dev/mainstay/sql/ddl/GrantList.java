@@ -3,7 +3,6 @@ package dev.mainstay.sql.ddl;
 import dev.mainstay.sql.catalog.Grants.Grant;
 import dev.mainstay.sql.catalog.MaintainGrants;
 import dev.mainstay.sql.catalog.Privileges;
-import dev.mainstay.sql.type.AclItem;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -112,7 +111,7 @@ public record GrantList(List<Grant> grants, int owner, List<Grant> ofTable) {
         for (var grant : ofTable) {
             options.merge(grant.grantee(), grant.options(), String::concat);
         }
-        options.put(owner, AclItem.LETTERS);
+        options.put(owner, Privileges.LETTERS);
         for (boolean hasGrown = true; hasGrown; ) {
             hasGrown = false;
             for (var grant : grants) {

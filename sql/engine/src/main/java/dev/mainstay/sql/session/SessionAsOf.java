@@ -1,5 +1,6 @@
 package dev.mainstay.sql.session;
 
+import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.catalog.CatalogSnapshot;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -22,6 +23,9 @@ public final class SessionAsOf {
     private String resolved = "";
 
     private long revision;
+
+    /// The last point whose catalog the session was allowed to use.
+    private String admitted = "";
 
     SessionAsOf(SessionContext context) {
         this.context = context;
@@ -52,7 +56,12 @@ public final class SessionAsOf {
             return present;
         }
         checkUnwritten();
-        return context.catalog.past(transaction, present, resolve(point));
+        var past = context.catalog.past(transaction, present, resolve(point));
+        if (!point.equals(admitted)) {
+            AccessControl.checkPastCatalog(past, context.identity.currentRole());
+            admitted = point;
+        }
+        return past;
     }
 
     /// Checks a new value of the setting.
@@ -63,6 +72,7 @@ public final class SessionAsOf {
         if (context.isInside()) {
             throw SqlException.unsupported("changing ha.as_of within a function");
         }
+        admitted = "";
         if (!value.isEmpty()) {
             checkUnwritten();
             resolve(value);

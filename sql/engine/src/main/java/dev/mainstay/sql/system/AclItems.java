@@ -52,6 +52,7 @@ public final class AclItems {
                     grant.without(
                             MaintainGrants.IMPLIED
                                     + MaintainGrants.REVOKED
+                                    + Privileges.HISTORY
                                     + (hides ? Privileges.MAINTAIN : ""),
                             "");
             if (!item.privileges().isEmpty()) {

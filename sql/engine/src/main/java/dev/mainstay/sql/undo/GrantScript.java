@@ -94,6 +94,12 @@ final class GrantScript {
                 steps.add(new Step(grantor, "GRANT ALL" + to + option));
                 add(
                         grantor,
+                        "GRANT ",
+                        Privileges.common(held, Privileges.HISTORY),
+                        "",
+                        to + option);
+                add(
+                        grantor,
                         "REVOKE ",
                         Privileges.without(Privileges.all(AclKind.RELATION), held),
                         "",

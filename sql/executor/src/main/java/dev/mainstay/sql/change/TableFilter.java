@@ -27,7 +27,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Selects the tables whose changes a reader gets: those that have one of the given names at the
-/// time of a commit, or else all that the user may read. Not thread-safe.
+/// time of a commit, or else all that the user may SELECT. Not thread-safe.
 final class TableFilter {
 
     /// A table's name at some point in time.
@@ -44,7 +44,6 @@ final class TableFilter {
     private final CatalogView present;
     private final int user;
     private final @Nullable Set<Name> names;
-    private final Map<Integer, Boolean> readable = new HashMap<>();
 
     /// The policies for the version of each table that was read last.
     private final Map<Integer, Policies> policies = new HashMap<>();
@@ -88,8 +87,11 @@ final class TableFilter {
                             "Changes are kept of tables, but not of temporary ones. Those of ha.kv"
                                     + " are watched through the etcd API.");
         }
-        if (!mayRead(table, catalog)) {
+        if (!has(AclPrivilege.SELECT, table, catalog)) {
             throw SqlErrors.denied("permission denied for table " + table.name());
+        }
+        if (!has(AclPrivilege.HISTORY, table, catalog)) {
+            throw AccessControl.deniedPast(table);
         }
         return Name.of(table, catalog);
     }
@@ -113,12 +115,21 @@ final class TableFilter {
 
     /// Returns the table by whose name, privileges and policies a table is read: the table itself,
     /// or a partitioned table above it. Returns null if there is none.
+    ///
+    /// Throws 42501 if the user has only SELECT: a reader of all its tables must not miss changes.
     private @Nullable Relation readThrough(Relation table, CatalogView then) {
+        Relation closed = null;
         for (var one : InheritanceTree.withAncestors(then, table)) {
             if ((names == null || names.contains(Name.of(one, then)))
-                    && readable.computeIfAbsent(one.oid(), _ -> mayRead(one, then))) {
-                return one;
+                    && has(AclPrivilege.SELECT, one, then)) {
+                if (has(AclPrivilege.HISTORY, one, then)) {
+                    return one;
+                }
+                closed = one;
             }
+        }
+        if (closed != null) {
+            throw AccessControl.deniedPast(closed);
         }
         return null;
     }
@@ -169,9 +180,9 @@ final class TableFilter {
         }
     }
 
-    /// Checks SELECT by the current privileges, or for a dropped table by those at the time of the
+    /// Checks a privilege by today's grants, or for a dropped table by those at the time of the
     /// change.
-    private boolean mayRead(Relation table, CatalogView then) {
+    private boolean has(AclPrivilege privilege, Relation table, CatalogView then) {
         var role = present.role(user);
         if (role == null || role.isSuperuser()) {
             return role != null;
@@ -183,7 +194,7 @@ final class TableFilter {
         return new RolePrivileges(catalog, role)
                         .has(
                                 RolePrivileges.table(today == null ? table : today, 0),
-                                AclPrivilege.SELECT,
+                                privilege,
                                 false)
                 && schema != null
                 && AccessControl.mayUse(catalog, user, schema);

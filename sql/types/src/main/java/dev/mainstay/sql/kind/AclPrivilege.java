@@ -18,7 +18,10 @@ public enum AclPrivilege implements LetterCode {
     CONNECT('c'),
     SET('s'),
     ALTER_SYSTEM('A'),
-    MAINTAIN('m');
+    MAINTAIN('m'),
+
+    /// The right to read a relation's past. PostgreSQL lacks it, so no `aclitem` shows it.
+    HISTORY('H');
 
     private final char letter;
 

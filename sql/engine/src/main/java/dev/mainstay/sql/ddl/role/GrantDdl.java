@@ -70,7 +70,7 @@ public final class GrantDdl {
                 }
             }
             if (statement.privileges().isEmpty()) {
-                whole.append(Privileges.grantable(target.kind()));
+                whole.append(Privileges.ofKeywordAll(target.kind(), statement.isGrant()));
             }
             var letters = whole.toString();
             if (target.kind() == AclKind.SEQUENCE && statement.isGrant()) {
@@ -371,6 +371,9 @@ public final class GrantDdl {
         boolean isTable = kind == AclKind.RELATION;
         var letters = Privileges.sorted(grantor.privileges());
         var options = statement.grantOption() ? letters : "";
+        if (statement.isGrant() && AclPrivilege.HISTORY.isIn(letters)) {
+            ddl.context.transaction().store().require(Feature.HISTORY_PRIVILEGE);
+        }
         for (var grantee : statement.grantees()) {
             int role = grantee.roletype() == RoleSpec.Type.PUBLIC ? 0 : ddl.role(grantee);
             if (!statement.isGrant()) {
@@ -477,7 +480,7 @@ public final class GrantDdl {
             letters.append(letters(privilege, kind, action.objtype()));
         }
         if (action.privileges().isEmpty()) {
-            letters.append(Privileges.grantable(kind));
+            letters.append(Privileges.ofKeywordAll(kind, action.isGrant()));
         }
         var known = new OwnerGrants(ddl).defaults(role, schema, kind);
         var standard = schema == 0 ? Privileges.defaults(kind, role) : List.<Grant>of();

@@ -72,7 +72,7 @@ final class AclFunctions {
         var keys = new RoleKeys(call.env().catalog());
         for (var item : items(acl)) {
             for (var privilege : AclPrivilege.values()) {
-                if (item.has(privilege.letter(), false)) {
+                if (privilege.isIn(AclItem.LETTERS) && item.has(privilege.letter(), false)) {
                     rows.add(
                             ResultValues.row(
                                     EXPLODED,
@@ -127,7 +127,7 @@ final class AclFunctions {
         var letters = new StringBuilder();
         for (var name : ValueLimit.split(String.valueOf(a[2]), ",")) {
             var privilege = AclPrivilege.named(name.strip().toUpperCase(Locale.ROOT));
-            if (privilege != null) {
+            if (privilege != null && privilege.isIn(AclItem.LETTERS)) {
                 letters.append(privilege.letter());
             } else if (!name.strip().equalsIgnoreCase("RULE")) {
                 // PostgreSQL 15 still accepts the obsolete RULE, and ignores it.

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.table.scan;
 
 import dev.mainstay.sql.access.RolePrivileges;
+import dev.mainstay.sql.access.TablePolicies;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.kind.AclPrivilege;
@@ -21,8 +22,8 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Describes changed rows as text, decoded by the tables' current descriptors. Leaves out tables
-/// that the current role may not read.
+/// Describes changed rows as text, decoded by the tables' current descriptors. Leaves out a table
+/// unless the current role may read the past of all its rows.
 public final class RowChangeTexts implements ChangeTexts {
 
     private static final int PREFIX_BYTES = 5;
@@ -48,7 +49,8 @@ public final class RowChangeTexts implements ChangeTexts {
         return texts;
     }
 
-    /// Returns the layouts of the tables that the current role may read, by storage number.
+    /// Returns the layouts of the tables whose whole past the current role may read, by storage
+    /// number.
     private Map<Integer, TableLayout> readable() {
         var catalog = env.catalog();
         var role = catalog.role(env.session().identity().currentRole());
@@ -57,7 +59,9 @@ public final class RowChangeTexts implements ChangeTexts {
             var rights = new RolePrivileges(catalog, role);
             for (var table : catalog.relations()) {
                 if (table.kind() == RelationKind.TABLE
-                        && rights.has(RolePrivileges.table(table, 0), AclPrivilege.SELECT, false)) {
+                        && rights.has(RolePrivileges.table(table, 0), AclPrivilege.SELECT, false)
+                        && rights.has(RolePrivileges.table(table, 0), AclPrivilege.HISTORY, false)
+                        && !TablePolicies.isActive(catalog, role.oid(), table)) {
                     tables.put(table.storage(), layout(table));
                 }
             }
