@@ -12,6 +12,9 @@ public enum Feature {
     /// Release 0.4 would let PUBLIC read such a catalog, and ignores the ACL of such a function.
     BUILT_IN_PRIVILEGES(5, "this change to the privileges of a built-in object"),
 
+    /// Release 0.5 would end a session of the JDBC driver that arrives with this state.
+    PORTABLE_LOGINS(6, "moving the defaults of a session"),
+
     TRIGGER_ROLES(5, "a trigger that runs as the role that has queued it"),
 
     CREATEROLE_RULES(5, "ha.createrole_rules"),

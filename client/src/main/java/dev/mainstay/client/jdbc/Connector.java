@@ -1,7 +1,10 @@
 package dev.mainstay.client.jdbc;
 
+import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +18,9 @@ final class Connector {
     private static final Duration MOVE_TIMEOUT = Duration.ofSeconds(3);
 
     private static final Duration MOVE_PAUSE = Duration.ofMillis(500);
+
+    /// The pause after a refusal that will come again, such as that of a changed password.
+    private static final Duration REFUSED_PAUSE = Duration.ofHours(1);
 
     final Options options;
     final Members members;
@@ -32,13 +38,32 @@ final class Connector {
         members = Members.of(options);
     }
 
+    /// Opens a connection's first session, in the cluster that the URL names.
+    NodeSession openFirst(Deadline deadline) throws SQLException {
+        var first = open(false, deadline);
+        var better = members.suits(first.address, false) ? null : tryBetter(false, first.state);
+        if (better == null) {
+            return first;
+        }
+        first.terminate();
+        return better;
+    }
+
     /// Opens a session on any node that knows a leader, and waits for one until the deadline.
     NodeSession open(boolean wantsFollower, Deadline deadline) throws SQLException {
         var failure = new SQLException("no node has answered in time", "08001");
         int timeouts = 0;
+        var refusing = new HashSet<String>();
         while (!deadline.hasPassed() && !isClosed && !Thread.currentThread().isInterrupted()) {
             String standby = null;
-            for (var address : members.candidates(wantsFollower)) {
+            var candidates =
+                    cluster.isEmpty()
+                            ? members.firstCandidates()
+                            : members.candidates(wantsFollower);
+            for (var address : candidates) {
+                if (refusing.contains(address)) {
+                    continue;
+                }
                 var share = deadline.share(timeouts);
                 try {
                     var session = open(address, share);
@@ -48,8 +73,12 @@ final class Connector {
                     standby = address;
                     session.terminate();
                 } catch (SQLException e) {
-                    if (!isOfOneNode(e)) {
+                    if (!isOfOneNode(e) && members.isSeed(address)) {
                         throw e;
+                    }
+                    if (!isOfOneNode(e)) {
+                        // The refusal may be that of another cluster.
+                        refusing.add(address);
                     }
                     Recovery.LOG.fine(() -> address + " is passed over: " + e.getMessage());
                     timeouts += share.hasPassed() ? 1 : 0;
@@ -72,23 +101,33 @@ final class Connector {
         throw failure;
     }
 
-    /// Opens a session on a node that may have the wanted role, or returns null.
-    @Nullable NodeSession tryBetter(boolean wantsFollower) {
+    /// Opens a session with this state on a node that may have the wanted role, or returns null.
+    @Nullable NodeSession tryBetter(boolean wantsFollower, Map<String, byte[]> state) {
         var address = nextMove.hasPassed() ? members.better(wantsFollower) : null;
         if (address == null) {
             return null;
         }
+        var deadline = Deadline.in(MOVE_TIMEOUT);
+        NodeSession session;
         try {
-            var session = open(address, Deadline.in(MOVE_TIMEOUT));
-            if (!members.suits(address, wantsFollower)) {
-                nextMove = Deadline.in(MOVE_PAUSE);
-            }
-            return session;
+            session = open(address, deadline);
         } catch (SQLException e) {
-            // A password that has changed is not tried again and again.
-            nextMove = Deadline.in(isOfOneNode(e) ? MOVE_PAUSE : Duration.ofHours(1));
+            nextMove = Deadline.in(isOfOneNode(e) ? MOVE_PAUSE : REFUSED_PAUSE);
             return null;
         }
+        try {
+            session.restoreAndWait(state, deadline);
+        } catch (IOException | SQLException e) {
+            session.close();
+            boolean isRefused =
+                    e instanceof SQLException refusal && "08006".equals(refusal.getSQLState());
+            nextMove = Deadline.in(isRefused ? REFUSED_PAUSE : MOVE_PAUSE);
+            return null;
+        }
+        if (!members.suits(address, wantsFollower)) {
+            nextMove = Deadline.in(MOVE_PAUSE);
+        }
+        return session;
     }
 
     private NodeSession adopt(NodeSession session) {
@@ -103,6 +142,8 @@ final class Connector {
         } catch (SQLException e) {
             if (isOfOneNode(e)) {
                 members.failed(address);
+            } else if (!members.isSeed(address)) {
+                members.misleads(address);
             }
             if ("08001".equals(e.getSQLState())) {
                 throw new SQLException(
@@ -111,7 +152,11 @@ final class Connector {
             throw e;
         }
         var report = session.report;
-        if (!cluster.isEmpty() && !cluster.equals(report.cluster())) {
+        boolean isNamed = members.isNamed(report.cluster());
+        if (cluster.isEmpty() ? !isNamed : !cluster.equals(report.cluster())) {
+            if (!isNamed) {
+                members.misleads(address);
+            }
             session.terminate();
             throw new SQLException(
                     address + " belongs to another cluster",

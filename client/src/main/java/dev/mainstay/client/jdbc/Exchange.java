@@ -44,13 +44,19 @@ final class Exchange {
 
     private int lacking;
 
-    /// The answers that the request calls for: ReadyForQuery messages, and completed statements.
+    /// The ReadyForQuery messages that the request calls for.
     private int readies;
 
-    private int statements;
+    /// The Execute messages since the last Sync, Query or FunctionCall, and those before it.
+    private int executes;
+
+    private int lastExecutes;
     private char lastType;
 
-    private final List<Message> held = new ArrayList<>();
+    /// @param end where the message ends in its session's stream
+    private record Held(Message message, long end) {}
+
+    private final List<Held> held = new ArrayList<>();
     private int heldReadies;
     private long heldBytes;
 
@@ -69,6 +75,8 @@ final class Exchange {
         private @Nullable MessageDigest digest;
         int messages;
         int readies;
+
+        /// The statements that were completed since the last ReadyForQuery.
         int completions;
 
         /// False while the application has only been asked for the data of a COPY.
@@ -77,7 +85,7 @@ final class Exchange {
         void add(Message message) {
             messages++;
             readies += message.type() == 'Z' ? 1 : 0;
-            completions += message.isCompletion() ? 1 : 0;
+            completions = countCompletion(completions, message);
             hasResults |= message.type() != 'G';
             try {
                 digest = digest == null ? MessageDigest.getInstance("SHA-256") : digest;
@@ -95,6 +103,10 @@ final class Exchange {
                 return Message.utf8(UUID.randomUUID().toString());
             }
         }
+    }
+
+    private static int countCompletion(int before, Message next) {
+        return next.type() == 'Z' ? 0 : before + (next.isCompletion() ? 1 : 0);
     }
 
     /// What a replay needs of an exchange.
@@ -124,8 +136,12 @@ final class Exchange {
     }
 
     private void count(char type) {
-        readies += type == 'S' || type == 'Q' || type == 'F' ? 1 : 0;
-        statements += type == 'E' || type == 'Q' ? 1 : 0;
+        executes += type == 'E' ? 1 : 0;
+        if (type == 'S' || type == 'Q' || type == 'F') {
+            readies++;
+            lastExecutes = executes;
+            executes = 0;
+        }
         lastType = type;
     }
 
@@ -135,11 +151,13 @@ final class Exchange {
     }
 
     /// Holds a message back, and returns whether the held messages must be shown now.
-    boolean hold(Message message) {
+    ///
+    /// @param end where the message ends in its session's stream; 0 if no session has sent it
+    boolean hold(Message message, long end) {
         if (message.type() == 'N') {
             passOn(message);
         }
-        held.add(message);
+        held.add(new Held(message, end));
         heldBytes += message.bytes().length;
         heldReadies += message.type() == 'Z' ? 1 : 0;
         return heldReadies >= unanswered()
@@ -158,7 +176,7 @@ final class Exchange {
 
     /// Returns the held messages except for the notices. All count as shown from now on.
     List<Message> release() {
-        var released = new ArrayList<>(held);
+        var released = new ArrayList<>(heldMessages());
         clearHeld();
         for (var message : released) {
             if (message.type() == 'G' && lastType == 'S') {
@@ -174,8 +192,19 @@ final class Exchange {
     }
 
     void discardHeld() {
-        lostNotices.addAll(0, held.stream().filter(message -> message.type() == 'N').toList());
+        lostNotices.addAll(
+                0, heldMessages().stream().filter(message -> message.type() == 'N').toList());
         clearHeld();
+    }
+
+    /// Discards what has arrived from behind a position in the session's stream.
+    void discardHeldAfter(long position) {
+        held.removeIf(one -> one.end > position);
+        heldReadies = (int) held.stream().filter(one -> one.message.type() == 'Z').count();
+    }
+
+    private List<Message> heldMessages() {
+        return held.stream().map(Held::message).toList();
     }
 
     private void clearHeld() {
@@ -189,10 +218,24 @@ final class Exchange {
         return readies - shown.readies;
     }
 
-    /// Returns whether the last ReadyForQuery is all that the answer lacks.
-    boolean lacksOnlyReady() {
-        long completions = shown.completions + held.stream().filter(Message::isCompletion).count();
-        return unanswered() - heldReadies == 1 && completions >= statements;
+    /// Returns whether a commit that has ended its statement has also ended the whole request. The
+    /// answer must be held up to that commit, and no further: a statement that was completed behind
+    /// the commit is not committed.
+    ///
+    /// @param hasTag whether the commit came before the completion of its statement
+    boolean isEndedByCommit(boolean hasTag) {
+        int completions = shown.completions;
+        for (var one : held) {
+            completions = countCompletion(completions, one.message);
+        }
+        // A node marks a commit as the end of its statement only at the end of a Query.
+        int due = lastType == 'S' ? completions + (hasTag ? 1 : 0) : 0;
+        return unanswered() - heldReadies == 1 && executes == 0 && lastExecutes == due;
+    }
+
+    /// Returns whether the node has finished a part of the request, and may have committed it.
+    boolean hasFinishedPart() {
+        return shown.readies + heldReadies > 0;
     }
 
     boolean hasArrivals() {

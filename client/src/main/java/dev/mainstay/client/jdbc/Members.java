@@ -12,19 +12,26 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// What the connections to one list of hosts know about the cluster. Thread-safe. The knowledge is
-/// only a hint, because every node serves every transaction.
+/// What the connections to one list of hosts know about the cluster. Thread-safe. The roles of the
+/// nodes are only a hint, because every node serves every transaction.
+///
+/// Only the *seeds*, the addresses in the URL, say which cluster is meant. From this client an
+/// advertised address may lead to any other.
 final class Members {
 
     /// How long a node is the last choice after it has failed.
     private static final long AVOIDED_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    /// The same for an advertised address that has answered, but seems to lead elsewhere.
+    private static final long MISLEADING_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private static final Map<List<Object>, Members> SHARED = new ConcurrentHashMap<>();
 
     /// What a node says of itself and its cluster. Members are named by their advertised addresses.
     ///
     /// @param leader empty if the node knows none
-    /// @param isReadOnly whether the whole cluster is a standby or is fenced
+    /// @param isReadOnly whether the whole cluster was a standby or was fenced. A fence may be
+    ///   lifted at any time
     record Report(
             String cluster,
             long term,
@@ -45,6 +52,12 @@ final class Members {
                     Boolean.parseBoolean(fields.get(4)),
                     fields.subList(5, fields.size()));
         }
+
+        /// Returns whether the session can never commit. A standby site takes writes only after its
+        /// nodes have started again, under another name of the cluster.
+        boolean isOfStandbySite() {
+            return cluster.endsWith(".standby");
+        }
     }
 
     private final List<String> seeds;
@@ -53,7 +66,10 @@ final class Members {
     /// The advertised address of the node that has last answered at an address.
     private final Map<String, String> advertised = new ConcurrentHashMap<>();
 
-    private final Map<String, Long> failedNanos = new ConcurrentHashMap<>();
+    /// The cluster that each seed has led to at its last login.
+    private final Map<String, String> named = new ConcurrentHashMap<>();
+
+    private final Map<String, Long> avoidedUntil = new ConcurrentHashMap<>();
     private volatile Report newest = Report.NONE;
 
     private Members(Options options) {
@@ -62,19 +78,33 @@ final class Members {
     }
 
     static Members of(Options options) {
-        return SHARED.computeIfAbsent(
-                List.of(options.seeds(), options.discoversMembers()), key -> new Members(options));
+        // A socket factory may take the same hosts to another network.
+        var key =
+                List.of(
+                        options.seeds(),
+                        options.discoversMembers(),
+                        options.properties().getProperty("socketFactory", ""),
+                        options.properties().getProperty("socketFactoryArg", ""));
+        return SHARED.computeIfAbsent(List.copyOf(key), unused -> new Members(options));
     }
 
-    synchronized void learn(String address, Report report) {
+    /// @param isLogin false for the report of an open session, whose address may lead elsewhere by
+    ///   now
+    synchronized void learn(String address, Report report, boolean isLogin) {
+        if (isLogin && isSeed(address)) {
+            named.put(address, report.cluster);
+        }
+        if (!isNamed(report.cluster)) {
+            return;
+        }
         advertised.put(address, report.self);
         boolean isNewer =
                 report.cluster.equals(newest.cluster)
                         ? report.term >= newest.term && !report.leader.isEmpty()
-                        : !report.isReadOnly || newest.isReadOnly;
+                        : !report.isReadOnly || newest.isReadOnly || !isNamed(newest.cluster);
         if (isNewer && report.term > newest.term) {
             // A node that has just won an election is back.
-            failedNanos
+            avoidedUntil
                     .keySet()
                     .removeIf(one -> advertised.getOrDefault(one, one).equals(report.leader));
         }
@@ -87,13 +117,26 @@ final class Members {
         }
     }
 
+    boolean isSeed(String address) {
+        return seeds.contains(address);
+    }
+
+    /// Returns whether a seed leads to this cluster.
+    boolean isNamed(String cluster) {
+        return named.containsValue(cluster);
+    }
+
     /// Returns whether any node has ever answered.
     boolean isKnown() {
         return !advertised.isEmpty();
     }
 
     void failed(String address) {
-        failedNanos.put(address, System.nanoTime());
+        avoidedUntil.put(address, System.nanoTime() + AVOIDED_NANOS);
+    }
+
+    void misleads(String address) {
+        avoidedUntil.put(address, System.nanoTime() + MISLEADING_NANOS);
     }
 
     /// Returns the seeds, and the members that no seed is known to lead to.
@@ -119,6 +162,17 @@ final class Members {
         var all = new ArrayList<>(ranks.keySet());
         Collections.shuffle(all);
         all.sort(Comparator.comparing(address -> ranks.getOrDefault(address, 0)));
+        return all;
+    }
+
+    /// Like [#candidates], for a new connection. It asks the seeds first, because they may lead to
+    /// another cluster than the one whose members are known.
+    List<String> firstCandidates() {
+        var all = new ArrayList<>(candidates(false));
+        var first =
+                all.stream().filter(one -> isSeed(one) && !Liveness.ofSql(one).isSilent()).toList();
+        all.removeAll(first);
+        all.addAll(0, first);
         return all;
     }
 
@@ -159,14 +213,14 @@ final class Members {
 
     /// A failed node counts as such until it answers a probe, so that no transaction waits for it.
     private boolean hasFailed(String address) {
-        var failed = failedNanos.get(address);
-        if (failed == null) {
+        var until = avoidedUntil.get(address);
+        if (until == null) {
             return false;
         }
-        if (System.nanoTime() - failed > AVOIDED_NANOS) {
+        if (System.nanoTime() - until > 0) {
             var liveness = Liveness.ofSql(address);
             if (liveness.isAnswering()) {
-                failedNanos.remove(address, failed);
+                avoidedUntil.remove(address, until);
                 return false;
             }
             liveness.probe();

@@ -20,9 +20,10 @@ import org.jspecify.annotations.Nullable;
 /// when it is lost or another node suits better. Used by one thread at a time, except for [#cancel]
 /// and [#abort].
 ///
-/// A request is sent again only after the lost session has been fenced, and its receipt has shown
-/// that the request was not committed. Writes never fail: pgjdbc reads after each request, and the
-/// read recovers.
+/// A request is sent again, or reported as not committed, only if its lost session is fenced and
+/// the receipt shows no commit of the request. It is reported as a success only if the receipt is
+/// that of its last statement. Every other outcome is 08007. Writes never fail: pgjdbc reads after
+/// each request, and the read recovers.
 final class MovingSession {
 
     /// How often one request is tried elsewhere. It may be the request that makes nodes fail.
@@ -58,12 +59,12 @@ final class MovingSession {
     /// Whether the last replay has run out of time.
     private boolean isOverdue;
 
-    /// Where the last completion of a statement ends in the node's stream.
-    private long completedAt;
+    /// Up to where in the node's stream pgjdbc has been shown the answers.
+    private long shownUntil;
 
     MovingSession(Options options) throws SQLException {
         connector = new Connector(options);
-        var first = connector.open(false, Deadline.in(options.loginTimeout()));
+        var first = connector.openFirst(Deadline.in(options.loginTimeout()));
         node = first;
         transcript.state().putAll(first.state);
         // This answers pgjdbc's startup packet: no password is needed, and any key may cancel.
@@ -142,7 +143,7 @@ final class MovingSession {
             return;
         }
         boolean takesSpare = other != null && connector.members.suits(other.address, wantsFollower);
-        var next = takesSpare ? other : connector.tryBetter(wantsFollower);
+        var next = takesSpare ? other : connector.tryBetter(wantsFollower, transcript.state());
         if (next == null) {
             return;
         }
@@ -163,7 +164,7 @@ final class MovingSession {
     private NodeSession use(NodeSession next) {
         node = next;
         hasWriteFailed = false;
-        completedAt = 0;
+        shownUntil = 0;
         exchange.start = next.position;
         if (isClosed()) {
             close();
@@ -208,17 +209,22 @@ final class MovingSession {
 
     private void receive(NodeSession current, int timeoutMillis) throws IOException {
         var message = current.read(timeoutMillis);
+        Loss loss = null;
         if (message.isFailover('L')) {
-            var loss = Loss.valueOf(Message.text(message.fields().get(0)));
+            loss = Loss.valueOf(Message.text(message.fields().get(0)));
             message = current.read(0);
-            if (message.isFatal()
-                    || message.errorField('C').equals("08007")
-                    || (transcript.pin().isEmpty() && exchange.recoveries < REPLAYS_MAX / 2)) {
-                boolean hasRunPart = loss == Loss.UNTOUCHED && exchange.hasArrivals();
-                recover(hasRunPart ? Loss.BROKEN : loss, timeoutMillis);
-                if (!isClosed() || hasReleased()) {
-                    return;
-                }
+        } else if (message.isFatal() && isExchanging && exchange.hasFinishedPart()) {
+            // The node announces only the commits since its last ReadyForQuery.
+            loss = Loss.GIVEN_UP;
+        }
+        if (loss != null
+                && (message.isFatal()
+                        || message.errorField('C').equals("08007")
+                        || (transcript.pin().isEmpty() && exchange.recoveries < REPLAYS_MAX / 2))) {
+            boolean hasRunPart = loss == Loss.UNTOUCHED && exchange.hasArrivals();
+            recover(hasRunPart ? Loss.BROKEN : loss, timeoutMillis);
+            if (!isClosed() || hasReleased()) {
+                return;
             }
         }
         if (message.isFatal()) {
@@ -227,14 +233,10 @@ final class MovingSession {
             close();
         } else if (message.type() == 'A' || !isExchanging) {
             released.add(message);
-        } else if (hold(current, message)) {
+        } else if (exchange.hold(message, current.position)) {
+            shownUntil = current.position;
             release();
         }
-    }
-
-    private boolean hold(NodeSession from, Message message) {
-        completedAt = message.isCompletion() ? from.position : completedAt;
-        return exchange.hold(message);
     }
 
     private void release() {
@@ -352,11 +354,11 @@ final class MovingSession {
     /// Otherwise releases the answer.
     private boolean settle(NodeSession lost, Deadline deadline) {
         long start = exchange.start;
-        long completed = completedAt;
+        long shown = shownUntil;
         exchange.isRepeated = true;
         List<byte[]> receipt;
         try {
-            receipt = lost.report.isReadOnly() ? List.of() : fence(lost, deadline);
+            receipt = lost.report.isOfStandbySite() ? List.of() : fence(lost, deadline);
             if (receipt.isEmpty()
                     && System.currentTimeMillis() - exchange.beganMillis > RECEIPT_MILLIS) {
                 throw new SQLException("it may have been forgotten");
@@ -372,14 +374,11 @@ final class MovingSession {
         // The next exchange opens a session with the state that the receipt completes.
         Optional.ofNullable(node).ifPresent(NodeSession::terminate);
         node = null;
-        if (receipt.size() > 1 && holdRest(lost, receipt, committedAt, completed > committedAt)) {
-            exchange.hold(Message.ready('I'));
+        if (receipt.size() > 1 && shown <= committedAt && holdRest(lost, receipt, committedAt)) {
             release();
             Recovery.COMMITTED.count(lost.address);
         } else {
-            end(
-                    "08007",
-                    "the statement has committed some or all of its work, but its result is lost");
+            end("08007", "the call has committed some or all of its work, but its result is lost");
         }
         return true;
     }
@@ -400,24 +399,32 @@ final class MovingSession {
         }
     }
 
-    /// Takes what has not arrived from a receipt, and returns whether the answer is whole then.
-    private boolean holdRest(
-            NodeSession lost, List<byte[]> receipt, long committedAt, boolean hasTag) {
+    /// Completes the answer from a receipt, or returns false if the receipt does not cover the
+    /// whole request.
+    private boolean holdRest(NodeSession lost, List<byte[]> receipt, long committedAt) {
         var unsent = receipt.get(1);
+        var tag = Message.text(receipt.get(2));
         long missing = Math.max(0, committedAt - lost.position);
         if (missing > unsent.length) {
             return false;
         }
-        var rest = new ArrayList<>(Message.split(unsent, unsent.length - (int) missing));
-        if (receipt.get(2).length > 0 && !hasTag) {
-            rest.add(Message.ofStrings('C', Message.text(receipt.get(2))));
+        exchange.discardHeldAfter(committedAt);
+        for (var message : Message.split(unsent, unsent.length - (int) missing)) {
+            if (!lost.absorb(message)) {
+                exchange.hold(message, lost.position);
+            }
+        }
+        if (!exchange.isEndedByCommit(!tag.isEmpty())) {
+            return false;
+        }
+        if (!tag.isEmpty()) {
+            exchange.hold(Message.ofStrings('C', tag), 0);
         }
         for (int i = 3; i < receipt.size(); i += 2) {
-            rest.add(Message.failover('V', receipt.get(i), receipt.get(i + 1)));
+            exchange.hold(Message.failover('V', receipt.get(i), receipt.get(i + 1)), 0);
         }
-        rest.removeIf(lost::absorb);
-        rest.forEach(exchange::hold);
-        return exchange.lacksOnlyReady();
+        exchange.hold(Message.ready('I'), 0);
+        return true;
     }
 
     /// Replays the transaction, or else lets it fail with 40001.
@@ -432,6 +439,11 @@ final class MovingSession {
                 next.deadline = null;
                 (isInBlock || exchange.isRepeated ? Recovery.REPLAYED : Recovery.MOVED).count(from);
                 return;
+            }
+            if (last.messages() > 0 && !exchange.hasShownResults()) {
+                // The node may have got all data of a COPY, and is free to commit them.
+                transcript.abandon();
+                throw new IOException(next.address + " has begun the COPY in another way");
             }
             drop();
         }
@@ -472,7 +484,7 @@ final class MovingSession {
         var answer = new ArrayList<>(List.of(Message.error(state, text)));
         answer.addAll(
                 Collections.nCopies(exchange.unanswered(), Message.ready(isInBlock ? 'E' : 'I')));
-        answer.forEach(exchange::hold);
+        answer.forEach(message -> exchange.hold(message, 0));
         release();
     }
 

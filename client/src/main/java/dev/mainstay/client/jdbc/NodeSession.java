@@ -13,11 +13,11 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -156,7 +156,8 @@ final class NodeSession {
         return created;
     }
 
-    /// Sends a failover message that the node answers, and returns the fields of the answer.
+    /// Sends a message that the node answers with ReadyForQuery, and returns the fields of a
+    /// receipt.
     List<byte[]> call(Message request) throws IOException, SQLException {
         queue(request);
         flush();
@@ -175,9 +176,9 @@ final class NodeSession {
         return answer;
     }
 
-    /// Gives the node a connection's state, without waiting for it.
+    /// Gives the node a connection's state, in the order of the names, without waiting for it.
     void restore(Map<String, byte[]> wanted) throws IOException {
-        var names = new HashSet<>(state.keySet());
+        var names = new TreeSet<>(state.keySet());
         names.addAll(wanted.keySet());
         for (var name : names) {
             var value = wanted.getOrDefault(name, new byte[0]);
@@ -185,6 +186,15 @@ final class NodeSession {
                 queue(Message.failover('V', Message.utf8(name), value));
             }
         }
+    }
+
+    /// Like [#restore], but waits, and throws if the node refuses the state.
+    void restoreAndWait(Map<String, byte[]> wanted, Deadline end) throws IOException, SQLException {
+        restore(wanted);
+        state = Map.copyOf(wanted);
+        deadline = end;
+        call(Message.of('S', new byte[0]));
+        deadline = null;
     }
 
     /// Says what the next messages may do: FIRST, REPEATED or COMPARED.
@@ -238,8 +248,9 @@ final class NodeSession {
     boolean absorb(Message message) {
         position = report.cluster().isEmpty() ? 0 : position + message.bytes().length;
         if (message.isFailover('N')) {
+            boolean isLogin = report.cluster().isEmpty();
             report = Members.Report.of(message);
-            members.learn(address, report);
+            members.learn(address, report, isLogin);
             return true;
         }
         if (message.type() == 'S') {

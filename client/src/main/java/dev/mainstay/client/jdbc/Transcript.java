@@ -76,7 +76,8 @@ final class Transcript {
 
     /// Runs the transaction in a new session, and returns whether all that the application has seen
     /// has come out the same. If so, the rest of the open exchange's answer follows in the session.
-    /// If not, the session has committed nothing, and must be closed.
+    /// If not, the session must be closed. It can commit only if the application has seen no
+    /// result.
     boolean replay(NodeSession node, Exchange open, Exchange.Recorded last) throws IOException {
         var reported = new HashMap<String, byte[]>();
         node.restore(state);

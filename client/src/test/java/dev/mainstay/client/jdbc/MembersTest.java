@@ -38,7 +38,8 @@ class MembersTest {
         for (var address : site) {
             members.learn(
                     address,
-                    new Members.Report(cluster, 1, address, site.get(0), isReadOnly, site));
+                    new Members.Report(cluster, 1, address, site.get(0), isReadOnly, site),
+                    true);
         }
     }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.mainstay.client.jdbc.MainstayDriver;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.MemoryReplica;
+import dev.mainstay.statemachine.Feature;
 import dev.mainstay.support.Await;
 import dev.mainstay.support.FreePorts;
 import java.io.IOException;
@@ -440,6 +441,138 @@ class FailoverDriverTest {
             proxy.cutAll();
             assertThat(answer(session, "SELECT length(current_setting('my.tenant'))"))
                     .isEqualTo("0");
+        }
+    }
+
+    @Test
+    void theDefaultsOfItsLogin_move() throws Exception {
+        answer(other, "CREATE ROLE a; CREATE ROLE b; CREATE ROLE app LOGIN IN ROLE a, b");
+        answer(other, "ALTER ROLE app SET search_path = blue; ALTER ROLE app SET role = a");
+        answer(other, "ALTER DATABASE postgres SET my.gone = 1");
+        var all =
+                "SELECT concat_ws(' ', current_user, current_setting('search_path'),"
+                        + " current_setting('my.gone'), current_setting('my.new', true),"
+                        + " current_setting('DateStyle'), current_setting('server_version_num'),"
+                        + " current_setting('default_transaction_isolation'))";
+        try (var on = connect(proxy.address(), "&user=app")) {
+            var before = answer(on, all);
+            answer(on, "SET search_path = own");
+            for (var change :
+                    List.of(
+                            "ROLE app SET search_path = green",
+                            "ROLE app SET role = b",
+                            "ROLE app SET my.new = 2",
+                            "DATABASE postgres RESET my.gone",
+                            "DATABASE postgres SET default_transaction_isolation = serializable",
+                            "SYSTEM SET ha.postgres_version = 18")) {
+                assertThat(answer(other, "ALTER " + change)).isEmpty();
+            }
+            for (int i = 0; i < 2; i++) {
+                proxy.cutAll();
+                answer(on, "DISCARD ALL");
+                assertThat(answer(on, all)).isEqualTo(before).startsWith("a blue 1 ISO");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "ALTER ROLE app SET session_replication_role = replica",
+                "ALTER ROLE app RESET log_statement",
+                "ALTER ROLE clerk RENAME TO old; CREATE ROLE clerk ROLE app",
+                "ALTER ROLE app RENAME TO old; CREATE ROLE app LOGIN SUPERUSER",
+                "ALTER DATABASE shop RENAME TO old; ALTER DATABASE copy RENAME TO shop"
+            })
+    void aSessionThatWouldBeAnother_doesNotMove(String changes) throws Exception {
+        answer(other, "CREATE ROLE app LOGIN; CREATE ROLE clerk ROLE app");
+        answer(other, "ALTER ROLE app SET log_statement = ddl");
+        answer(other, "CREATE DATABASE shop");
+        answer(other, "CREATE DATABASE copy");
+        try (var on = connect(proxy.address(), "&user=app&dbname=shop")) {
+            answer(on, "SET ROLE clerk");
+            proxy.cutAll();
+            assertThat(answer(other, changes)).isEmpty();
+
+            assertThat(answer(on, "SELECT 1")).startsWith("08006 the session cannot move");
+            assertThat(on.isClosed()).isTrue();
+        }
+    }
+
+    @Test
+    void aSessionThatBeganDuringAnUpgrade_keepsItsDefaults_onceThatIsFinished() throws Exception {
+        replica.setFormat(5);
+        answer(other, "ALTER ROLE postgres SET search_path = blue");
+        try (var on = connect(proxy.address(), "")) {
+            replica.setFormat(Feature.NEWEST_FORMAT);
+            proxy.cutAll();
+            assertThat(answer(on, "SHOW search_path")).isEqualTo("blue");
+
+            answer(other, "ALTER ROLE postgres RESET ALL");
+            proxy.cutAll();
+            assertThat(answer(on, "SHOW search_path")).isEqualTo("blue");
+        }
+    }
+
+    @Test
+    void aWrite_isNotRepeated_althoughTheClusterWasFencedAtTheLogin() throws Exception {
+        replica.isReadOnly = true;
+        try (var on = connect(proxy.address(), "")) {
+            replica.isReadOnly = false;
+            proxy.answerBytes.set(0);
+            assertThat(answer(on, "UPDATE t SET n = n + 1 RETURNING n")).isEqualTo("1");
+        }
+    }
+
+    @Test
+    void aTermination_doesNotHideTheCommitsOfItsBatch() throws Exception {
+        try (var on = connect(proxy.address(), "&preferQueryMode=simple");
+                var batch = on.createStatement()) {
+            batch.addBatch("UPDATE t SET n = 1");
+            batch.addBatch("SELECT pg_terminate_backend(pg_backend_pid()), pg_sleep(200)");
+            assertFails("08007", batch::executeBatch);
+        }
+        assertThat(answer(other, "SELECT n FROM t")).isEqualTo("1");
+    }
+
+    private String whereIs(String url) throws SQLException, IOException {
+        try (var on = DriverManager.getConnection(url)) {
+            var first = answer(on, "SELECT count(*) FROM pg_tables WHERE tablename = 't'");
+            proxy.cutAll();
+            return first + answer(on, "SELECT count(*) FROM pg_tables WHERE tablename = 't'");
+        }
+    }
+
+    /// The other cluster refuses the role `app`, and lacks the table.
+    @ParameterizedTest
+    @ValueSource(strings = {"postgres", "app"})
+    void anAdvertisedAddressOfAnotherCluster_isPassedOver(String user) throws Exception {
+        answer(other, "CREATE ROLE app LOGIN");
+        var foreign = new MemoryReplica();
+        try (var stranger = DevServer.open(0, foreign)) {
+            var address = "127.0.0.1:" + stranger.port();
+            foreign.clusterId = 2;
+            foreign.sqlAddresses = List.of(address);
+            replica.sqlAddresses = List.of(proxy.address(), address);
+            for (int i = 0; i < 3; i++) {
+                assertThat(whereIs("jdbc:mainstay://" + proxy.address() + "/postgres?user=" + user))
+                        .isEqualTo("11");
+            }
+        }
+    }
+
+    @Test
+    void aNewConnection_followsItsUrl_toAnotherCluster() throws Exception {
+        var restored = new MemoryReplica();
+        try (var successor = DevServer.open(0, restored)) {
+            restored.clusterId = 2;
+            restored.sqlAddresses = List.of(proxy.address());
+            replica.sqlAddresses = List.of("127.0.0.1:" + server.port());
+            var url = "jdbc:mainstay://" + proxy.address() + "/postgres?user=postgres";
+            assertThat(whereIs(url)).isEqualTo("11");
+
+            proxy.target = successor.port();
+            assertThat(whereIs(url)).isEqualTo("00");
         }
     }
 

@@ -374,6 +374,19 @@ public final class SessionSettings {
         sources.put(SettingList.key(name), source);
     }
 
+    /// Returns the [#source] of each default that has one.
+    public Map<String, String> defaultSources() {
+        return Map.copyOf(sources);
+    }
+
+    /// Removes a session default without a permission check.
+    public void removeDefault(String name) {
+        defaults.remove(SettingList.key(name));
+        sources.remove(SettingList.key(name));
+        logs = null;
+        changed();
+    }
+
     /// Sets a session default without a permission check, for values that an authorized user stored
     /// earlier.
     public void setDefaultUnchecked(String name, String value) {

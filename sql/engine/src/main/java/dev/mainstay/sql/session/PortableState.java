@@ -14,6 +14,7 @@ import dev.mainstay.sql.session.statement.StatementSource;
 import dev.mainstay.sql.setting.AsOfSetting;
 import dev.mainstay.sql.setting.SettingList;
 import dev.mainstay.sql.type.Oids;
+import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
 import java.nio.charset.StandardCharsets;
@@ -23,6 +24,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
@@ -37,6 +39,9 @@ public final class PortableState {
     /// The one value that the client reads: what keeps the session from moving, as text.
     private static final String PIN = "pin";
 
+    /// The driver restores the values in the order of their names, so this one comes first.
+    private static final String CONNECTION = "connection";
+
     private static final String SETTINGS = "settings";
     private static final String CUSTOM_NAMES = "custom names";
     private static final String SEQUENCES = "sequences";
@@ -46,11 +51,16 @@ public final class PortableState {
     private static final List<String> SET_LAST =
             List.of("session_authorization", "role", AsOfSetting.NAME);
 
+    /// The classes of errors that another node, or a later attempt, may not have.
+    private static final Set<String> OF_NODE = Set.of("08", "40", "53", "57");
+
     private final SessionContext context;
+    private final PortableLogin login;
 
     // What the client has.
     private final Map<String, NamedStatements.Named> statements = new HashMap<>();
     private int statementChanges;
+    private byte[] connection = {};
     private Map<String, String> settings = Map.of();
     private List<String> customNames = List.of();
     private byte[] sequences = {};
@@ -58,10 +68,19 @@ public final class PortableState {
 
     public PortableState(SessionContext context) {
         this.context = context;
+        login = new PortableLogin(context);
     }
 
     /// Passes on the values that the client lacks, and notes that it has them.
     public void report(BiConsumer<String, byte[]> client) {
+        if (context.block.state() == TransactionBlock.State.IDLE
+                && context.node.transactions().store().allows(Feature.PORTABLE_LOGINS)) {
+            var now = login.encode();
+            if (!Arrays.equals(now, connection)) {
+                connection = now;
+                client.accept(CONNECTION, now);
+            }
+        }
         report(client, false);
     }
 
@@ -168,22 +187,39 @@ public final class PortableState {
         return sink.toByteArray();
     }
 
-    /// Adopts a value that another session has reported. Call it between transactions.
+    /// Adopts a value that another session has reported, or throws 08006 if this session cannot
+    /// have it. Call it between transactions.
     public void restore(String name, byte[] value) {
-        context.interrupts.run(() -> {
-            if (name.equals(SETTINGS)) {
-                restoreSettings(new ByteSource(value));
-            } else if (name.equals(CUSTOM_NAMES)) {
-                restoreCustomNames(new ByteSource(value));
-            } else if (name.equals(SEQUENCES)) {
-                context.engineServices.sequences().restoreCurrentValues(value);
-                sequences = value;
-            } else if (name.startsWith(STATEMENT)) {
-                restoreStatement(name.substring(STATEMENT.length()), new ByteSource(value));
-            } else if (value.length > 0) {
-                throw SqlErrors.notSupported("this node cannot restore a session's " + name);
+        try {
+            context.interrupts.run(() -> adopt(name, value));
+        } catch (SqlException e) {
+            throw OF_NODE.contains(e.code().substring(0, 2))
+                    ? e
+                    : new SqlException(
+                            SqlState.CONNECTION_FAILURE,
+                            "the session cannot move: " + e.getMessage());
+        }
+    }
+
+    private void adopt(String name, byte[] value) {
+        if (name.equals(CONNECTION)) {
+            // A session that was opened during an upgrade has no such value.
+            if (value.length > 0) {
+                login.restore(new ByteSource(value));
             }
-        });
+            connection = value;
+        } else if (name.equals(SETTINGS)) {
+            restoreSettings(new ByteSource(value));
+        } else if (name.equals(CUSTOM_NAMES)) {
+            restoreCustomNames(new ByteSource(value));
+        } else if (name.equals(SEQUENCES)) {
+            context.engineServices.sequences().restoreCurrentValues(value);
+            sequences = value;
+        } else if (name.startsWith(STATEMENT)) {
+            restoreStatement(name.substring(STATEMENT.length()), new ByteSource(value));
+        } else if (value.length > 0) {
+            throw SqlErrors.notSupported("this node cannot restore a session's " + name);
+        }
     }
 
     private void restoreCustomNames(ByteSource source) {

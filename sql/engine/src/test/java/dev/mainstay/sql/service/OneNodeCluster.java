@@ -48,7 +48,11 @@ public record OneNodeCluster(
 
     @Override
     public SortedMap<String, String> sqlAddresses() {
-        return new TreeMap<>(Map.of(self(), leaderAddress()));
+        var addresses = new TreeMap<String, String>();
+        for (var address : replica.sqlAddresses) {
+            addresses.put(addresses.isEmpty() ? self() : address, address);
+        }
+        return addresses;
     }
 
     @Override
@@ -122,7 +126,7 @@ public record OneNodeCluster(
 
     @Override
     public String leaderAddress() {
-        return "127.0.0.1:1";
+        return replica.sqlAddresses.getLast();
     }
 
     @Override
@@ -203,7 +207,7 @@ public record OneNodeCluster(
 
     @Override
     public long id() {
-        return 1;
+        return replica.clusterId;
     }
 
     @Override

@@ -74,6 +74,14 @@ public final class MemoryReplica implements ReplicatedStore {
     /// Written by tests.
     public volatile boolean isSlowFollower;
 
+    /// Whether the cluster says that it is fenced. Commits succeed all the same.
+    public volatile boolean isReadOnly;
+
+    /// What the node tells clients: its cluster, and the members from itself to the leader.
+    public volatile long clusterId = 1;
+
+    public volatile List<String> sqlAddresses = List.of("127.0.0.1:1");
+
     private static final int FOLD_KEYS = 1_000;
 
     /// The test's thread writes it.
@@ -409,6 +417,11 @@ public final class MemoryReplica implements ReplicatedStore {
     public void allowProofs() {
         failsProofs = false;
         hasLeader = true;
+    }
+
+    @Override
+    public boolean isReadOnly() {
+        return isReadOnly;
     }
 
     @Override
