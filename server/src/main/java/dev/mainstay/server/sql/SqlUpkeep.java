@@ -301,12 +301,8 @@ final class SqlUpkeep implements AutoCloseable {
                                             + ": ";
                         };
                 known.values()
-                        .forEach((name, value) -> {
-                            if (!SettingRules.isRefused(
-                                    name.replaceFirst(RoleSettings.ON_MEMBER + ".*", ""), value)) {
-                                settings.put(whose + name, Secrets.shownSetting(name, value));
-                            }
-                        });
+                        .forEach((name, value) ->
+                                settings.put(whose + name, Secrets.shownSetting(name, value)));
             }
         }
         return settings;

@@ -114,16 +114,13 @@ class DriverHabitsTest {
     }
 
     @Test
-    void aValueThatIsNotSupported_isWarnedOf_andNotTaken() throws SQLException {
+    void aValueThatIsNotSupported_isRefused_andNotTaken() throws SQLException {
         try (var connection = connect();
                 var statement = connection.createStatement()) {
-            statement.execute("set standard_conforming_strings = off");
-            assertThat(statement.getWarnings().getMessage()).contains("stays \"on\"");
+            assertThatThrownBy(() -> statement.execute("set standard_conforming_strings = off"))
+                    .hasFieldOrPropertyWithValue("SQLState", "0A000");
             assertThat(column(connection, "show standard_conforming_strings"))
                     .containsExactly("on");
-            statement.execute("alter system set log_parser_stats = on");
-            assertThat(statement.getWarnings().getMessage()).contains("stays \"off\"");
-            statement.execute("alter system reset log_parser_stats");
         }
     }
 

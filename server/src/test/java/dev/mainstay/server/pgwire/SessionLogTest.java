@@ -288,9 +288,7 @@ class SessionLogTest {
                                     "set log_min_messages = panic",
                                     "set auto_explain.log_min_duration = 0",
                                     "set log_connections = on"))
-                    .isEqualTo(
-                            "42501permission denied to set parameter"
-                                    + " \"auto_explain.log_min_duration\"55P02");
+                    .isEqualTo("425014250155P02");
         }
         assertThatThrownBy(() -> connect("&user=plain&options=-c%20log_connections=off"))
                 .hasMessageContaining("permission denied");

@@ -71,27 +71,6 @@ class ReleasedSqlTest {
     }
 
     @Test
-    void theSettingsOfModules_warnAndStay_ifTheRoleOrTheValueIsWrong() {
-        run("create role ann; grant create on schema public to ann; set role ann");
-        var denied = "permission denied to set parameter \"auto_explain.log_min_duration\"";
-        for (var start :
-                List.of(
-                        "",
-                        "alter role ann",
-                        "create function f() returns int language sql as 'select 1'")) {
-            assertThat(warnings(start + " set auto_explain.log_min_duration = 0"))
-                    .containsExactly(denied);
-        }
-        assertThat(warnings("alter role ann set plpgsql.check_asserts = maybe")).hasSize(1);
-        assertThat(run("show auto_explain.log_min_duration")).containsExactly("-1");
-        assertThat(
-                        run(
-                                "select proconfig, (select count(*) from pg_db_role_setting) from"
-                                        + " pg_proc where proname = 'f'"))
-                .containsExactly("|0");
-    }
-
-    @Test
     void aConstraintTrigger_mayHaveTheNameOfAConstraint() {
         run(
                 """

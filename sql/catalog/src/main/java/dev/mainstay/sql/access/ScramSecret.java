@@ -27,9 +27,13 @@ public record ScramSecret(int iterations, byte[] salt, byte[] storedKey, byte[] 
 
     /// Computes the verifier of a password, with a random salt.
     public static ScramSecret of(String password) {
+        return of(password, ITERATIONS);
+    }
+
+    public static ScramSecret of(String password, int iterations) {
         var salt = new byte[SALT_BYTES];
         RANDOM.nextBytes(salt);
-        return derive(SaslPrep.normalize(password), salt, ITERATIONS);
+        return derive(SaslPrep.normalize(password), salt, iterations);
     }
 
     /// Returns a verifier that no password matches. Its salt is the beginning of the 32-byte seed.

@@ -234,8 +234,18 @@ public interface CatalogView {
         return searchPath().contains(Shape18.PATH_MARK);
     }
 
+    /// An entry of the search path under `quote_all_identifiers`, like [Shape18#PATH_MARK].
+    int QUOTE_ALL_MARK = Shape18.PATH_MARK - 1;
+
+    default boolean quotesAll() {
+        return searchPath().contains(QUOTE_ALL_MARK);
+    }
+
     /// Quotes a name for the session's user, as the reported version of PostgreSQL does.
     default String quote(String name) {
+        if (quotesAll()) {
+            return IdentifierQuoting.quoteAlways(name);
+        }
         return hasShape18() ? IdentifierQuoting.quoteFor18(name) : IdentifierQuoting.quote(name);
     }
 

@@ -31,14 +31,19 @@ public record RoleSettings(int database, int role, Map<String, String> values)
         return own;
     }
 
-    /// Returns the value that ALTER DATABASE has stored or, for [#SYSTEM], ALTER SYSTEM; or null.
+    /// Returns the values that ALTER DATABASE has stored or, for [#SYSTEM], ALTER SYSTEM.
+    public static Map<String, String> stored(CatalogView catalog, int database) {
+        return catalog.object(CatalogKeys.object(CatalogPrefix.ROLE_SETTINGS, database, 0))
+                        instanceof RoleSettings settings
+                ? settings.values
+                : Map.of();
+    }
+
+    /// Returns one of the [#stored(CatalogView, int)] values, or null.
     public static @Nullable String stored(CatalogView catalog, int database, String name) {
-        if (catalog.object(CatalogKeys.object(CatalogPrefix.ROLE_SETTINGS, database, 0))
-                instanceof RoleSettings settings) {
-            for (var setting : settings.values.entrySet()) {
-                if (setting.getKey().equalsIgnoreCase(name)) {
-                    return setting.getValue();
-                }
+        for (var setting : stored(catalog, database).entrySet()) {
+            if (setting.getKey().equalsIgnoreCase(name)) {
+                return setting.getValue();
             }
         }
         return null;

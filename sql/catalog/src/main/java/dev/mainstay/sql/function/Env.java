@@ -66,6 +66,10 @@ public interface Env {
     /// Returns a setting as SHOW prints it, or null if no setting has that name.
     @Nullable String setting(String name);
 
+    default boolean quotesAllIdentifiers() {
+        return "on".equals(setting("quote_all_identifiers"));
+    }
+
     /// Returns true if `session_replication_role` is `replica`. Ordinary triggers and foreign key
     /// checks then do not fire.
     default boolean isReplicaSession() {

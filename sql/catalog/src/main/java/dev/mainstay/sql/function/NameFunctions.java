@@ -48,9 +48,11 @@ public final class NameFunctions {
         }
         var builtIn = Types.of((int) oid);
         if (builtIn != null && oid < Oids.FIRST_USER_OID) {
-            return typmod == null
-                    ? TypeNames.format(builtIn)
-                    : TypeNames.format(builtIn, int4(typmod));
+            var name =
+                    typmod == null
+                            ? TypeNames.format(builtIn)
+                            : TypeNames.format(builtIn, int4(typmod));
+            return env.quotesAllIdentifiers() ? TypeNames.quoteAll(builtIn, name) : name;
         }
         if (builtIn != null
                 && builtIn.isArray()

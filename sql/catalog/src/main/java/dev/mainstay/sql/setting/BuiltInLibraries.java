@@ -1,32 +1,34 @@
 package dev.mainstay.sql.setting;
 
+import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.seed.Seed;
 import java.util.Set;
-import java.util.StringJoiner;
-import java.util.function.Consumer;
 
-/// The libraries of PostgreSQL that Mainstay has built in, so that asking to load them is harmless.
+/// The libraries of PostgreSQL that Mainstay has built in. They are always loaded, and no other
+/// library can be.
 public final class BuiltInLibraries {
 
-    private static final Set<String> NAMES =
-            Set.of("auto_explain", "pg_stat_statements", "plpgsql");
+    /// The prefixes of these libraries' settings. No custom setting may have one.
+    static final Set<String> PREFIXES =
+            Set.of("auto_explain", "hnsw", "ivfflat", "pg_stat_statements", "pg_trgm", "plpgsql");
 
     private BuiltInLibraries() {}
 
     public static boolean contains(String library) {
-        return NAMES.contains(library.replace("$libdir/", ""));
+        var name = library.replace("$libdir/", "").replaceFirst("\\.so$", "");
+        return name.matches("auto_explain|earthdistance|plpgsql|tablefunc")
+                || Seed.of("pg_available_extensions").rows().stream()
+                        .anyMatch(row -> row.text("name").equals(name));
     }
 
-    /// Returns a list of libraries without those that are not built in, and warns of each of them.
-    static String retain(String list, Consumer<String> warn) {
-        var kept = new StringJoiner(",");
+    /// Returns a list of libraries, and throws 0A000 if one is not built in.
+    static String checkAll(String list) {
         for (var written : list.split(",", -1)) {
             var library = written.replace("\"", "").strip();
-            if (contains(library)) {
-                kept.add(written);
-            } else if (!library.isEmpty()) {
-                warn.accept("library \"" + library + "\" is not loaded: Mainstay does not have it");
+            if (!library.isEmpty() && !contains(library)) {
+                throw SqlErrors.notSupported("library \"" + library + "\" is not supported");
             }
         }
-        return kept.toString().strip();
+        return list;
     }
 }

@@ -11,9 +11,9 @@ public final class PlanSettings {
     private PlanSettings() {}
 
     /// Returns whether the caches tell plans apart by a setting. A plan's choice of policies covers
-    /// `row_security`.
+    /// `row_security`, and its search path `quote_all_identifiers`.
     public static boolean isTracked(String name) {
-        return isInKey(name) || name.equals("row_security");
+        return isInKey(name) || name.equals("row_security") || name.equals("quote_all_identifiers");
     }
 
     private static boolean isInKey(String name) {

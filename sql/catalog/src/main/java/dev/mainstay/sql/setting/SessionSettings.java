@@ -2,7 +2,6 @@ package dev.mainstay.sql.setting;
 
 import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlErrors;
-import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.kind.DdlRules;
 import dev.mainstay.sql.type.Encoding;
 import dev.mainstay.sql.type.Encodings;
@@ -41,9 +40,6 @@ public final class SessionSettings {
         default Map<String, String> systemValues() {
             return Map.of();
         }
-
-        /// Warns the client that a new value was ignored.
-        default void warn(String message) {}
 
         /// The assign hook: receives a new value that has passed the type check. Returns the value
         /// to store, or null if the session stores it itself.
@@ -129,12 +125,12 @@ public final class SessionSettings {
         if (setting == null) {
             return null;
         }
-        var systemValue = session.systemValues().get(key);
-        if (systemValue == null || SettingEffects.fixedValue(key) != null) {
-            return setting.initial();
-        }
-        var read = SettingValueParser.read(setting, key, systemValue);
-        return SettingEffects.supportedValue(key, read, _ -> {});
+        return Objects.requireNonNullElse(systemValue(key), setting.initial());
+    }
+
+    private @Nullable String systemValue(String key) {
+        var stored = session.systemValues().get(key);
+        return stored == null ? null : SettingRules.systemValue(key, stored);
     }
 
     /// Returns the value that RESET would restore, or null if the session computes the setting.
@@ -150,9 +146,7 @@ public final class SessionSettings {
         if (state.local().containsKey(key) || state.session().containsKey(key)) {
             return "session";
         }
-        boolean isOfSystem =
-                session.systemValues().containsKey(key) && SettingEffects.fixedValue(key) == null;
-        return sources.getOrDefault(key, isOfSystem ? "configuration file" : null);
+        return sources.getOrDefault(key, systemValue(key) == null ? null : "configuration file");
     }
 
     /// Returns whether the setting has a value that ends with the transaction.
@@ -181,6 +175,15 @@ public final class SessionSettings {
 
     public Encoding clientEncoding() {
         return Encodings.named(getCached("client_encoding"));
+    }
+
+    /// Returns whether `backslash_quote` forbids `\'` in a string. In some encodings the byte of a
+    /// backslash may be part of a character, so a client that escapes so is open to injection.
+    public boolean forbidsBackslashQuote() {
+        return switch (getCached("client_encoding")) {
+            case "BIG5", "GB18030", "GBK", "SJIS", "UHC" -> !isOn("backslash_quote");
+            default -> false;
+        };
     }
 
     /// Returns the version that the session reports, and whose catalogs it shows.
@@ -222,11 +225,7 @@ public final class SessionSettings {
             put(key, value == null ? defaults.getOrDefault(key, "") : value, isLocal);
             return;
         }
-        try {
-            set(setting, name, value, isLocal);
-        } catch (SqlException e) {
-            SettingRules.warnOrThrow(name, e, session::warn);
-        }
+        set(setting, name, value, isLocal);
     }
 
     /// As in PostgreSQL, a custom setting exists from its first use on, even after a rollback.
@@ -248,10 +247,7 @@ public final class SessionSettings {
             reset(setting, isLocal);
             return;
         }
-        var read = SettingValueParser.read(setting, name, value);
-        var valid = check(setting, name, read);
-        var checked = SettingEffects.supportedValue(setting.name(), valid, session::warn);
-        var kept = session.accept(setting, checked, isLocal);
+        var kept = session.accept(setting, check(setting, name, value), isLocal);
         if (kept != null) {
             put(SettingList.key(name), kept, isLocal);
         }
@@ -356,16 +352,12 @@ public final class SessionSettings {
     /// Sets a session default that the client asked for, after checking that the user may set it.
     public void setDefault(String name, String value) {
         var setting = SettingList.find(name);
-        try {
-            if (setting != null && setting.context() == Setting.Context.SUPERUSER_BACKEND) {
-                SettingRules.checkSuperuser(name, session.isSuperuser());
-            } else if (setting != null) {
-                checkContext(setting, name);
-            }
-            setDefaultFrom("client", name, value);
-        } catch (SqlException e) {
-            SettingRules.warnOrThrow(name, e, session::warn);
+        if (setting != null && setting.context() == Setting.Context.SUPERUSER_BACKEND) {
+            SettingRules.checkSuperuser(name, session.isSuperuser());
+        } else if (setting != null) {
+            checkContext(setting, name);
         }
+        setDefaultFrom("client", name, value);
     }
 
     /// Like [#setDefaultUnchecked], and records the default's [#source].
@@ -396,11 +388,7 @@ public final class SessionSettings {
             SettingRules.checkCustom(name);
             defaults.put(SettingList.key(name), value);
         } else {
-            var read = SettingValueParser.read(setting, name, value);
-            defaults.put(
-                    SettingList.key(name),
-                    SettingEffects.supportedValue(
-                            setting.name(), check(setting, name, read), session::warn));
+            defaults.put(SettingList.key(name), check(setting, name, value));
         }
         changed();
     }

@@ -65,11 +65,20 @@ public record Setting(
     /// Returns whether ALTER SYSTEM can set this parameter.
     public boolean isSetByAlterSystem() {
         return switch (context) {
-            case USER, SUPERUSER -> true;
+            case USER, SUPERUSER -> !isOfOneSession();
             case SIGHUP, POSTMASTER, SUPERUSER_BACKEND ->
                     SettingList.CLUSTER_WIDE.contains(name)
                             || (context == Context.SIGHUP && name.startsWith("ha."));
             case INTERNAL, BACKEND -> false;
+        };
+    }
+
+    /// Returns whether the setting is a state of one session or transaction, which has no default.
+    public boolean isOfOneSession() {
+        return switch (name) {
+            case "role", "seed", "session_authorization" -> true;
+            case "transaction_deferrable", "transaction_isolation", "transaction_read_only" -> true;
+            default -> false;
         };
     }
 
@@ -91,7 +100,7 @@ public record Setting(
     boolean isList() {
         return isNameList()
                 || name.equals("DateStyle")
-                || name.equals("session_preload_libraries")
+                || name.endsWith("_preload_libraries")
                 || name.startsWith("plpgsql.extra_")
                 || name.equals("restrict_nonsystem_relation_kind")
                 || name.equals("wal_consistency_checking");

@@ -4,6 +4,7 @@ import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.type.Encodings;
 import java.time.DateTimeException;
+import java.util.List;
 
 /// The check hooks of individual settings: they validate a value beyond its type, and normalize it
 /// as PostgreSQL does.
@@ -11,11 +12,19 @@ final class SettingChecks {
 
     private SettingChecks() {}
 
-    /// Returns the normalized value, or throws if it is invalid.
+    /// Parses a value and returns it normalized, in the setting's base unit. Throws 22023 if the
+    /// value is invalid, and 0A000 if it would not work. Every way to give a setting a value leads
+    /// here.
     ///
     /// @param name the setting's name as the user wrote it
     /// @param current the setting's current value
-    static String check(Setting setting, String name, String value, String current) {
+    static String check(Setting setting, String name, String text, String current) {
+        var value = normalize(setting, name, SettingValueParser.read(setting, name, text), current);
+        SettingEffects.checkSupported(setting, value);
+        return value;
+    }
+
+    private static String normalize(Setting setting, String name, String value, String current) {
         return switch (setting.name()) {
             case "DateStyle" -> DateStyles.read(setting.name(), value, current);
             case "TimeZone", "log_timezone" -> zone(setting, value);
@@ -30,10 +39,22 @@ final class SettingChecks {
             }
             case "client_encoding" -> encoding(name, value);
             case "application_name", "cluster_name" -> printable(value);
-            case "search_path" -> list(name, value);
-            case "createrole_self_grant" -> selfGrant(name, value);
+            case "search_path" -> {
+                var _ = names(name, value);
+                yield value;
+            }
+            case "createrole_self_grant" -> words(name, value, "set|inherit");
             case "default_with_oids" -> withoutOids(value);
             case "default_tablespace" -> tablespace(name, value);
+            case "temp_tablespaces" -> {
+                names(name, value).forEach(one -> tablespace(name, one));
+                yield value;
+            }
+            case "restrict_nonsystem_relation_kind" -> words(name, value, "view|foreign-table");
+            case "local_preload_libraries",
+                    "session_preload_libraries",
+                    "shared_preload_libraries" ->
+                    BuiltInLibraries.checkAll(value);
             case "default_table_access_method" -> accessMethod(name, value);
             case "lc_messages", "lc_monetary", "lc_numeric", "lc_time" -> locale(name, value);
             default -> value;
@@ -71,10 +92,13 @@ final class SettingChecks {
         }
     }
 
-    private static String selfGrant(String name, String value) {
-        var words = NameList.parse(value);
-        if (words == null || !words.stream().allMatch(word -> word.matches("(?i)set|inherit"))) {
-            throw SettingValueParser.invalidValue(name, value);
+    /// Checks a list of key words, each of which must match `pattern`.
+    private static String words(String name, String value, String pattern) {
+        for (var word : names(name, value)) {
+            if (!word.matches("(?i)" + pattern)) {
+                throw SettingValueParser.invalidValue(name, value)
+                        .withDetail("Unrecognized key word: \"" + word + "\".");
+            }
         }
         return value;
     }
@@ -101,12 +125,13 @@ final class SettingChecks {
         return clean.toString();
     }
 
-    private static String list(String name, String value) {
-        if (NameList.parse(value) == null) {
+    private static List<String> names(String name, String value) {
+        var names = NameList.parse(value);
+        if (names == null) {
             throw SettingValueParser.invalidValue(name, value)
                     .withDetail("List syntax is invalid.");
         }
-        return value;
+        return names;
     }
 
     private static String withoutOids(String value) {

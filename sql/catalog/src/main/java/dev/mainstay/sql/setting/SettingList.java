@@ -46,7 +46,10 @@ public final class SettingList {
                     Map.entry("fsync", "on"),
                     Map.entry("server_version", ServerVersion.V15.shown()),
                     Map.entry("server_version_num", ServerVersion.V15.number()),
+                    Map.entry("icu_validation_level", "disabled"),
                     Map.entry("jit", "off"),
+                    Map.entry("ssl_library", "JSSE"),
+                    Map.entry("stats_fetch_consistency", "none"),
                     Map.entry("wal_level", "logical"),
                     Map.entry("log_checkpoints", "off"),
                     Map.entry("log_timezone", "Etc/UTC"),
@@ -96,10 +99,27 @@ public final class SettingList {
             Set.of(
                     "config_file",
                     "data_directory",
+                    "dynamic_library_path",
+                    "extension_destdir",
                     "external_pid_file",
                     "hba_file",
                     "ident_file",
+                    "jit_provider",
+                    "krb_server_keyfile",
+                    "log_directory",
+                    "log_filename",
+                    "oauth_validator_libraries",
+                    "primary_conninfo",
+                    "session_preload_libraries",
+                    "shared_preload_libraries",
+                    "ssl_ciphers",
                     "ssl_dh_params_file",
+                    "ssl_ecdh_curve",
+                    "ssl_groups",
+                    "ssl_max_protocol_version",
+                    "ssl_min_protocol_version",
+                    "ssl_passphrase_command",
+                    "ssl_tls13_ciphers",
                     "unix_socket_directories");
 
     /// Settings that exist but are not listed in `pg_settings`.
@@ -237,7 +257,7 @@ public final class SettingList {
         if (IGNORED_REPLICATION.matcher(name).matches() && !CLUSTER_WIDE.contains(name)) {
             return SettingEffects.NO_EFFECT;
         }
-        var remark = SettingEffects.remark(name, Setting.Context.of(row.text("context")));
+        var remark = SettingEffects.remark(name);
         return remark == null ? row.optional("extra_desc") : remark;
     }
 

@@ -5,10 +5,8 @@ import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.ValueLimit;
-import java.util.ArrayList;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -59,34 +57,37 @@ public final class SettingRules {
         };
     }
 
-    /// Validates a value without setting it. Throws 22023 if it is invalid for the setting, and
-    /// warns if the setting would not take it.
-    public static void check(String name, String value, Consumer<String> warn) {
+    /// Validates a value that is to be stored. Throws 22023 if it is invalid for the setting, and
+    /// 0A000 if it would not work.
+    public static void check(String name, String value) {
         var setting = SettingList.find(name);
         if (setting == null) {
             checkCustom(name);
         } else {
-            var read = SettingValueParser.read(setting, name, value);
-            var valid = SettingChecks.check(setting, name, read, setting.initial());
-            SettingEffects.supportedValue(setting.name(), valid, warn);
+            var _ = SettingChecks.check(setting, name, value, setting.initial());
         }
     }
 
     /// Returns whether a setting accepts every value and obeys none.
     public static boolean hasNoEffect(String name) {
         var setting = SettingList.find(name);
-        return setting != null && SettingEffects.NO_EFFECT.equals(setting.extra());
+        return setting != null && SettingEffects.isHarmless(setting.name());
     }
 
-    /// Returns whether a setting keeps another value when it is given this valid one.
-    public static boolean isRefused(String name, String value) {
-        var setting = SettingList.find(name);
-        if (setting == null || !SettingEffects.isRestricted(setting.name())) {
-            return false;
+    /// Returns a value of ALTER SYSTEM in the setting's base unit, or null if the value does not
+    /// apply. An earlier release may have stored a value that is refused now.
+    ///
+    /// @param key the name under which the value is stored
+    public static @Nullable String systemValue(String key, String value) {
+        var setting = SettingList.find(key);
+        if (setting == null || !setting.isSetByAlterSystem() || !key.equals(SettingList.key(key))) {
+            return null;
         }
-        var warnings = new ArrayList<String>();
-        check(name, value, warnings::add);
-        return !warnings.isEmpty();
+        try {
+            return SettingChecks.check(setting, key, value, setting.initial());
+        } catch (SqlException e) {
+            return null;
+        }
     }
 
     /// Returns whether a logging setting of the whole server cannot change, but has this value.
@@ -103,20 +104,6 @@ public final class SettingRules {
         if (setting != null) {
             checkContext(setting, name, isSuperuser);
         }
-    }
-
-    /// Turns the refusal of a module's setting into a warning, and throws any other. The caller
-    /// then leaves the setting as it is. Release 0.3 took these names for custom settings, which
-    /// any user could give any value, as PostgreSQL does until the module is loaded.
-    public static void warnOrThrow(
-            @Nullable String name, SqlException refusal, Consumer<String> warn) {
-        var setting = name == null ? null : SettingList.find(name);
-        if (setting == null
-                || !(setting.name().startsWith("plpgsql.")
-                        || setting.name().startsWith("auto_explain."))) {
-            throw refusal;
-        }
-        warn.accept(String.valueOf(refusal.getMessage()));
     }
 
     static void checkContext(Setting setting, String name, boolean isSuperuser) {
@@ -144,13 +131,14 @@ public final class SettingRules {
     }
 
     /// Checks the name of a custom setting. Applications may use any name with a dot, except under
-    /// the prefix `ha.`.
+    /// the prefix `ha.` and those of built-in libraries, where it would be a mistyped setting.
     static void checkCustom(String name) {
         if (name.indexOf('.') < 0) {
             throw ObjectErrors.noSetting(name);
         }
-        if (name.toLowerCase(Locale.ROOT).startsWith("ha.")) {
-            throw invalidName(name).withDetail("\"ha\" is a reserved prefix.");
+        var prefix = name.substring(0, name.indexOf('.')).toLowerCase(Locale.ROOT);
+        if (prefix.equals("ha") || BuiltInLibraries.PREFIXES.contains(prefix)) {
+            throw invalidName(name).withDetail("\"" + prefix + "\" is a reserved prefix.");
         }
         for (var part : ValueLimit.split(name, "\\.")) {
             boolean isIdentifier = !part.isEmpty() && !Character.isDigit(part.charAt(0));

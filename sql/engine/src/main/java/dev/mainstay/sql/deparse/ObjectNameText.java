@@ -142,10 +142,12 @@ public final class ObjectNameText {
         if (isForStorage && Types.isOfVariant(type.oid())) {
             return Shape18.SCHEMA + "." + type.name();
         }
-        return type.namespace() == PG_CATALOG
-                ? TypeNames.format(type, typmod)
-                : qualified(type.namespace(), type.name(), catalog.isVisible(type))
-                        + TypeNames.dimensions(type, typmod);
+        if (type.namespace() != PG_CATALOG) {
+            return qualified(type.namespace(), type.name(), catalog.isVisible(type))
+                    + TypeNames.dimensions(type, typmod);
+        }
+        var name = TypeNames.format(type, typmod);
+        return !isForStorage && catalog.quotesAll() ? TypeNames.quoteAll(type, name) : name;
     }
 
     private @Nullable PgType element(PgType type) {

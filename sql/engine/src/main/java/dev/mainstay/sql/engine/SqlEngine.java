@@ -39,6 +39,7 @@ import dev.mainstay.sql.engine.explain.ExplainRun;
 import dev.mainstay.sql.engine.prepare.DescriptorAnalyzer;
 import dev.mainstay.sql.engine.prepare.PastTableLookup;
 import dev.mainstay.sql.engine.prepare.PlannedStatement;
+import dev.mainstay.sql.engine.prepare.RestrictedViews;
 import dev.mainstay.sql.engine.prepare.SessionPlanContext;
 import dev.mainstay.sql.engine.prepare.StatementLocks;
 import dev.mainstay.sql.engine.prepare.StatementPlanner;
@@ -554,6 +555,7 @@ public final class SqlEngine implements Engine {
                 catalog, work.env().session().identity().currentRole(), policies.accesses());
         var accesses = new ArrayList<>(AccessControl.accesses(query, catalog));
         accesses.addAll(policies.accesses());
+        RestrictedViews.check(accesses, work);
         var locks = StatementLocks.of(accesses, catalog);
         if (!locks.take(work.transaction(), true) || work.transaction().tables().renewView()) {
             throw new CatalogChangedException();

@@ -25,6 +25,7 @@ import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.service.Phases;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.lock.LockWait;
+import dev.mainstay.sql.type.BooleanOption;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -158,8 +159,9 @@ public final class ReindexAndCluster {
             if (!known.contains(option.defname())) {
                 throw SqlErrors.syntax(
                         "unrecognized %s option \"%s\"".formatted(command, option.defname()));
-            }
-            if (option.defname().equals("tablespace") && !"pg_default".equals(option.text())) {
+            } else if (!option.defname().equals("tablespace")) {
+                var _ = BooleanOption.isOn(option.defname(), option.text());
+            } else if (!"pg_default".equals(option.text())) {
                 throw ObjectErrors.noTablespace(String.valueOf(option.text()));
             }
         }

@@ -64,6 +64,12 @@ final class VacuumOptions {
                 throw SqlErrors.syntax(fault);
             }
         }
+        if (statement.isVacuumcmd()
+                && !isOn(statement, "analyze")
+                && statement.rels().stream().anyMatch(table -> !table.vaCols().isEmpty())) {
+            throw SqlErrors.notSupported(
+                    "ANALYZE option must be specified when a column list is provided");
+        }
         var conflict = conflict(statement);
         if (conflict != null && isOnlyDatabaseStats(statement)) {
             throw SqlErrors.notSupported(

@@ -3,6 +3,7 @@ package dev.mainstay.sql.session;
 import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogSnapshot;
+import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Shape18;
 import dev.mainstay.sql.setting.NameList;
 import dev.mainstay.sql.setting.ServerVersion;
@@ -65,6 +66,9 @@ final class SearchPath {
         }
         if (temporary != 0 && !path.contains(temporary)) {
             path.addFirst(temporary);
+        }
+        if (context.settings.isOn("quote_all_identifiers")) {
+            path.add(CatalogView.QUOTE_ALL_MARK);
         }
         if (context.settings.version() == ServerVersion.V18) {
             path.add(Shape18.PATH_MARK);

@@ -4,10 +4,12 @@ import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.memory.NodeHeap;
+import dev.mainstay.sql.parse.Parser;
 import dev.mainstay.sql.service.SessionClock;
 import dev.mainstay.sql.session.statement.BoundArguments;
 import dev.mainstay.sql.session.statement.CompiledStatement;
 import dev.mainstay.sql.session.statement.StatementDescription;
+import dev.mainstay.sql.session.statement.StatementSource;
 import dev.mainstay.sql.setting.LogLevel;
 import dev.mainstay.sql.setting.SessionSettings;
 import java.util.List;
@@ -100,9 +102,7 @@ public final class Session implements AutoCloseable {
             return;
         }
         dumpGuard.check(text);
-        var sources =
-                context.interrupts.timed(
-                        () -> context.engine().parse(text, context.client::sendNotice));
+        var sources = context.interrupts.timed(() -> parseClientText(text));
         log.query(text, sources);
         if (sources.isEmpty()) {
             context.client.completeEmpty();
@@ -113,6 +113,13 @@ public final class Session implements AutoCloseable {
             context.log.source = sources.get(i);
             portals.runSimple(sources.get(i), i == sources.size() - 1);
         }
+    }
+
+    private List<StatementSource> parseClientText(String text) {
+        if (context.settings.forbidsBackslashQuote()) {
+            Parser.refuseBackslashQuote(text);
+        }
+        return context.engine().parse(text, context.client::sendNotice);
     }
 
     /// Handles Parse.
@@ -136,7 +143,7 @@ public final class Session implements AutoCloseable {
         if (name.isEmpty()) {
             context.statements.remove("");
         }
-        var sources = context.engine().parse(text, context.client::sendNotice);
+        var sources = parseClientText(text);
         if (sources.size() > 1) {
             throw SqlErrors.syntax("cannot insert multiple commands into a prepared statement");
         }

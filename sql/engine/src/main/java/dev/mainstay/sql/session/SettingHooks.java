@@ -92,11 +92,6 @@ public final class SettingHooks implements SessionSettings.Session {
         return context.node.catalog().system();
     }
 
-    @Override
-    public void warn(String message) {
-        context.warn(SqlState.WARNING, message);
-    }
-
     private static String onOff(boolean isOn) {
         return isOn ? "on" : "off";
     }

@@ -45,7 +45,11 @@ final class StatementCatalog {
         var newSetting = context.settings.getCached("search_path");
         int newRole = context.identity.currentRole();
         boolean isAt18 = context.settings.version() == ServerVersion.V18;
-        if ((newRole != role || !newSetting.equals(setting) || isAt18 != catalog.hasShape18())
+        boolean quotesAll = context.settings.isOn("quote_all_identifiers");
+        if ((newRole != role
+                        || !newSetting.equals(setting)
+                        || isAt18 != catalog.hasShape18()
+                        || quotesAll != catalog.quotesAll())
                 && catalog instanceof CatalogSnapshot snapshot) {
             setting = newSetting;
             role = newRole;

@@ -2,10 +2,12 @@ package dev.mainstay.sql.system;
 
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.ExtensionMembers;
+import dev.mainstay.sql.catalog.RoleSettings;
 import dev.mainstay.sql.catalog.Shape18;
 import dev.mainstay.sql.seed.Seed;
 import dev.mainstay.sql.setting.Setting;
 import dev.mainstay.sql.setting.SettingList;
+import dev.mainstay.sql.setting.SettingRules;
 import dev.mainstay.sql.type.Interval;
 import dev.mainstay.sql.type.Numeric;
 import dev.mainstay.sql.type.Oids;
@@ -76,6 +78,24 @@ final class ServerTables {
                             .text(isOfNode ? value : reset == null ? setting.initial() : reset)
                             .nulls(2)
                             .flag(false));
+        }
+    }
+
+    /// Produces `pg_file_settings`: the values of ALTER SYSTEM, which no file holds. The name of a
+    /// value for one member ends with `@` and the member's name.
+    static void systemSettings(SystemScan request) {
+        int number = 0;
+        for (var stored : RoleSettings.stored(request.catalog(), RoleSettings.SYSTEM).entrySet()) {
+            var name = stored.getKey().replaceFirst(RoleSettings.ON_MEMBER + ".*", "");
+            boolean applies = SettingRules.systemValue(name, stored.getValue()) != null;
+            request.add(
+                    new SystemRowBuilder(7)
+                            .nulls(2)
+                            .int4(++number)
+                            .text(stored.getKey())
+                            .text(stored.getValue())
+                            .flag(applies)
+                            .text(applies ? null : "setting could not be applied"));
         }
     }
 

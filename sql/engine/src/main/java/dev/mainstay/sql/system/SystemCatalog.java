@@ -92,6 +92,7 @@ public final class SystemCatalog implements SystemTables {
         tables.put("pg_statistic_ext", ExtendedStatisticsRows::read);
         tables.put("pg_proc", new ExtensionTables.Procedures());
         tables.put("pg_settings", ServerTables::settings);
+        tables.put("pg_file_settings", ServerTables::systemSettings);
         tables.put("pg_timezone_abbrevs", ServerTables::timeZoneAbbreviations);
         tables.put("pg_timezone_names", ServerTables::timeZones);
         ExtendedStatisticsData.addTo(tables);

@@ -2,43 +2,82 @@ package dev.mainstay.sql.setting;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.sql.setting.SettingEffects.Effect;
+import dev.mainstay.sql.setting.SettingEffects.Harmless;
+import dev.mainstay.sql.setting.SettingEffects.Limited;
+import dev.mainstay.sql.setting.SettingEffects.Obeyed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/// No parameter is accepted and silently ignored.
+/// The table of effects has every setting, and agrees with the code and the manual.
 class SettingEffectsTest {
 
+    private final Map<String, Effect> table = SettingEffects.table();
+
+    private List<String> names(Class<? extends Effect> kind) {
+        return table.keySet().stream().filter(name -> kind.isInstance(table.get(name))).toList();
+    }
+
     @Test
-    void everyParameterThatASessionCanSet_isReadByTheCode_orListedInTheManual() throws IOException {
+    void everySettingThatTakesAValue_hasAnEffectInTheTable() {
+        var settable =
+                SettingList.shown().stream()
+                        .filter(setting ->
+                                setting.isSetByAlterSystem()
+                                        || setting.context() == Setting.Context.USER
+                                        || setting.context() == Setting.Context.SUPERUSER_BACKEND)
+                        .map(Setting::name)
+                        .filter(name -> !name.startsWith("ha."));
+        assertThat(settable).isSubsetOf(table.keySet());
+        assertThat(table.keySet()).allMatch(name -> SettingList.find(name) != null);
+    }
+
+    @Test
+    void anObeyedSetting_isReadByTheCode_andAHarmlessOneIsNot() throws IOException {
         var code = sources("..") + sources("../../server/src/main/java");
-        var listed = new ArrayList<Pattern>();
-        var names =
-                Pattern.compile("`([a-z_.*]+)`")
-                        .matcher(Files.readString(Path.of("../../docs/reference/settings.md")));
-        while (names.find()) {
-            listed.add(Pattern.compile(names.group(1).replace("*", ".*")));
-        }
-        var unread = new ArrayList<String>();
-        var unlisted = new ArrayList<String>();
-        for (var setting : SettingList.shown()) {
-            var name = setting.name();
-            if (SettingEffects.remark(name, setting.context()) != null) {
-                if (listed.stream().noneMatch(pattern -> pattern.matcher(name).matches())) {
-                    unlisted.add(name);
-                }
-            } else if (setting.context() == Setting.Context.USER
-                    || setting.context() == Setting.Context.SUPERUSER) {
-                if (!code.contains('"' + name + '"')) {
-                    unread.add(name);
-                }
+        assertThat(names(Obeyed.class)).allMatch(name -> code.contains('"' + name + '"'));
+        assertThat(SettingList.shown())
+                .map(Setting::name)
+                .filteredOn(name -> name.startsWith("ha."))
+                .allMatch(name -> code.contains('"' + name + '"'));
+        var read =
+                Pattern.compile(
+                        "(?:isOn|isEnabled|penalty|number|getCached|setting)\\(\"([\\w.]+)\"");
+        assertThat(read.matcher(code).results().map(found -> found.group(1)))
+                .contains("enable_indexscan")
+                .doesNotContainAnyElementsOf(names(Harmless.class));
+    }
+
+    @Test
+    void aLimitedSetting_beginsWithAValueThatWorks() {
+        table.forEach((name, effect) -> {
+            if (effect instanceof Limited(var values)) {
+                assertThat(values).as(name).contains(SettingRules.value(name, Map.of()));
             }
-        }
-        assertThat(unread).as("said to be obeyed, but never read").isEmpty();
-        assertThat(unlisted).as("not obeyed, but missing in the manual").isEmpty();
+        });
+    }
+
+    @Test
+    void theManual_listsEverySettingThatIsNotObeyed_inItsSection() throws IOException {
+        var manual = Files.readString(Path.of("../../docs/reference/settings.md"));
+        int harmless = manual.indexOf("### Without effect");
+        assertListed(Limited.class, manual.substring(manual.indexOf("### Limited"), harmless));
+        assertListed(Harmless.class, manual.substring(harmless));
+    }
+
+    private void assertListed(Class<? extends Effect> kind, String section) {
+        var listed =
+                Pattern.compile("`([a-z0-9_.*]+)`")
+                        .matcher(section)
+                        .results()
+                        .map(found -> found.group(1).replace("*", ".*"))
+                        .toList();
+        assertThat(names(kind)).allMatch(name -> listed.stream().anyMatch(name::matches));
     }
 
     private static String sources(String folder) throws IOException {

@@ -294,12 +294,13 @@ final class AlterActionParser {
             case LOGGED, UNLOGGED -> new SetLogged(t.take().equals("logged"));
             case TABLESPACE -> {
                 t.skip();
-                yield new SetTableSpace(NameParser.column(t));
+                yield new SetTableSpace(DefinitionParser.tablespace(t));
             }
             case ACCESS -> {
                 t.skip();
                 t.expect(METHOD);
-                yield new SetAccessMethod(t.accept(DEFAULT) ? "heap" : NameParser.column(t));
+                yield new SetAccessMethod(
+                        t.accept(DEFAULT) ? "heap" : DefinitionParser.tableMethod(t));
             }
             default -> {
                 t.expect(WITHOUT);

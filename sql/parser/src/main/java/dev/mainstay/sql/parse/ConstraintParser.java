@@ -179,7 +179,7 @@ final class ConstraintParser {
         String space = null;
         if (t.accept(USING)) {
             t.expect(INDEX, TABLESPACE);
-            space = NameParser.column(t);
+            space = DefinitionParser.tablespace(t);
         }
         Expression where = null;
         if (type == ConstrType.EXCLUSION && t.accept(WHERE)) {

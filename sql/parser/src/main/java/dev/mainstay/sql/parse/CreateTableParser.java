@@ -126,10 +126,10 @@ final class CreateTableParser {
             @Nullable TypeName type,
             boolean ifNotExists) {
         var partitioning = t.is(PARTITION) ? PartitionParser.specification(t) : null;
-        var method = DefinitionParser.name(t, USING);
+        var method = t.accept(USING) ? DefinitionParser.tableMethod(t) : null;
         var options = options(t);
         var onCommit = DefinitionParser.onCommit(t);
-        var space = DefinitionParser.name(t, TABLESPACE);
+        var space = t.accept(TABLESPACE) ? DefinitionParser.tablespace(t) : null;
         return new CreateStmt(
                 table,
                 elements,
@@ -154,10 +154,10 @@ final class CreateTableParser {
 
     private static Statement createAs(Tokens t, RangeVar table, boolean ifNotExists) {
         var columns = NameParser.optionalColumns(t);
-        var method = DefinitionParser.name(t, USING);
+        var method = t.accept(USING) ? DefinitionParser.tableMethod(t) : null;
         var options = options(t);
         var onCommit = DefinitionParser.onCommit(t);
-        var space = DefinitionParser.name(t, TABLESPACE);
+        var space = t.accept(TABLESPACE) ? DefinitionParser.tablespace(t) : null;
         t.expect(AS);
         var query = t.is(EXECUTE) ? PrepareParser.execute(t) : SelectParser.read(t);
         var into = new IntoClause(table, columns, method, options, onCommit, space, !withData(t));
@@ -180,9 +180,9 @@ final class CreateTableParser {
         var ifNotExists = NameParser.ifNotExists(t);
         var view = NameParser.relation(t).withPersistence(persistence);
         var columns = NameParser.optionalColumns(t);
-        var method = DefinitionParser.name(t, USING);
+        var method = t.accept(USING) ? DefinitionParser.tableMethod(t) : null;
         var options = t.accept(WITH) ? DefinitionParser.storage(t) : List.<DefElem>of();
-        var space = DefinitionParser.name(t, TABLESPACE);
+        var space = t.accept(TABLESPACE) ? DefinitionParser.tablespace(t) : null;
         t.expect(AS);
         var query = SelectParser.read(t);
         var into =

@@ -14,6 +14,8 @@ import dev.mainstay.sql.ast.PreparableStmt.IntoClause;
 import dev.mainstay.sql.ast.PreparableStmt.OnCommitAction;
 import dev.mainstay.sql.ast.TableElement.ColumnDef;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.kind.Persistence;
 import java.util.ArrayList;
 import java.util.List;
@@ -162,6 +164,27 @@ final class DefinitionParser {
     /// Parses `word name`. Returns null if `word` does not follow.
     static @Nullable String name(Tokens t, Token word) {
         return t.accept(word) ? NameParser.column(t) : null;
+    }
+
+    /// Parses the name of a relation's tablespace. No other than the default one can exist.
+    static String tablespace(Tokens t) {
+        var name = NameParser.column(t);
+        if (name.equals("pg_global")) {
+            throw SqlErrors.invalidParameter(
+                    "only shared relations can be placed in pg_global tablespace");
+        } else if (!name.equals("pg_default")) {
+            throw ObjectErrors.noTablespace(name);
+        }
+        return name;
+    }
+
+    /// Parses the name of a table's access method. No other than the default one can exist.
+    static String tableMethod(Tokens t) {
+        var name = NameParser.column(t);
+        if (!name.equals("heap")) {
+            throw SqlErrors.undefinedObject("access method \"" + name + "\" does not exist");
+        }
+        return name;
     }
 
     static OnCommitAction onCommit(Tokens t) {

@@ -40,7 +40,7 @@ final class IndexParser {
             t.expect(DISTINCT);
         }
         var options = t.accept(WITH) ? DefinitionParser.storage(t) : List.<DefElem>of();
-        var space = DefinitionParser.name(t, TABLESPACE);
+        var space = t.accept(TABLESPACE) ? DefinitionParser.tablespace(t) : null;
         return new IndexStmt(
                 name,
                 table,

@@ -55,6 +55,12 @@ final class Lexer {
         return lexer.tokens;
     }
 
+    static boolean hasBackslashQuote(String text) {
+        var lexer = new Lexer(text);
+        while (lexer.next()) {}
+        return lexer.strings.hasBackslashQuote;
+    }
+
     private static void mark(String characters, int kind) {
         for (var i = 0; i < characters.length(); i++) {
             CLASSES[characters.charAt(i)] |= (byte) kind;

@@ -8,6 +8,8 @@ import dev.mainstay.sql.ast.RawStmt;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.ast.TypeName;
 import dev.mainstay.sql.error.Notice;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.error.StatementErrors;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,6 +37,18 @@ public final class Parser {
                     t.notices.forEach(listener);
                     return statements(t);
                 });
+    }
+
+    /// Throws 22P06 if a string in the text has `\'` for a quote.
+    public static void refuseBackslashQuote(String sql) {
+        if (Lexer.hasBackslashQuote(sql)) {
+            throw new SqlException(
+                            SqlState.NONSTANDARD_USE_OF_ESCAPE_CHARACTER,
+                            "unsafe use of \\' in a string literal")
+                    .withHint(
+                            "Use '' to write quotes in strings. \\' is insecure in client-only"
+                                    + " encodings.");
+        }
     }
 
     /// Parses one expression, such as a stored default or check, however deep it is.

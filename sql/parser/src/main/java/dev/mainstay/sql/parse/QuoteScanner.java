@@ -18,6 +18,9 @@ final class QuoteScanner {
     private final String text;
     private int end;
 
+    /// Whether a string so far has had `\'` for a quote.
+    boolean hasBackslashQuote;
+
     QuoteScanner(String text) {
         this.text = text;
     }
@@ -141,6 +144,7 @@ final class QuoteScanner {
         while (i < text.length()) {
             var c = text.charAt(i);
             if (c == '\\' && i + 1 < text.length()) {
+                hasBackslashQuote |= text.charAt(i + 1) == '\'';
                 i = escape(i, value);
             } else if (c != '\'') {
                 value.append(c);

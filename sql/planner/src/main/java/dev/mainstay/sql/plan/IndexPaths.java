@@ -81,7 +81,7 @@ final class IndexPaths {
                             + filterCost;
         }
         boolean isOff =
-                !use.index().isBtree()
+                !use.index().holdsRows()
                         && !table.level.planning.costs.isEnabled("enable_bitmapscan")
                         && !table.level.planning.costs.isEnabled("enable_indexscan");
         var cost =

@@ -54,12 +54,16 @@ public final class IdentifierQuoting {
 
     /// Quotes a name if PostgreSQL 18 would case-fold or misread it.
     public static String quoteFor18(String name) {
-        return NEWER_KEYWORDS.contains(name) ? "\"" + name + "\"" : quote(name);
+        return NEWER_KEYWORDS.contains(name) ? quoteAlways(name) : quote(name);
     }
 
     /// Quotes a name if it would otherwise be case-folded or misread.
     public static String quote(String name) {
-        return isPlain(name) ? name : "\"" + name.replace("\"", "\"\"") + "\"";
+        return isPlain(name) ? name : quoteAlways(name);
+    }
+
+    public static String quoteAlways(String name) {
+        return "\"" + name.replace("\"", "\"\"") + "\"";
     }
 
     private static boolean isPlain(String name) {

@@ -38,6 +38,16 @@ public final class TypeNames {
         return name == null ? IdentifierQuoting.quote(type.name()) : name;
     }
 
+    /// Returns a built-in type's formatted name as `quote_all_identifiers` has it. The names that
+    /// SQL's grammar has are no identifiers, and stay as they are.
+    public static String quoteAll(PgType type, String formatted) {
+        var named = type.isArray() ? Types.get(type.element()) : type;
+        return SQL_NAMES.containsKey(named.oid()) || !formatted.startsWith(named.name())
+                ? formatted
+                : IdentifierQuoting.quoteAlways(named.name())
+                        + formatted.substring(named.name().length());
+    }
+
     /// Returns the name that `format_type` shows for a column. Without a typmod, bpchar and bit
     /// keep their internal names, because `character` and `bit` would imply a length of 1.
     public static String format(PgType type, int typmod) {

@@ -106,7 +106,7 @@ final class NumberFormatter {
                     blank();
                 }
             }
-            case CURRENCY -> out.append(' ');
+            case CURRENCY -> out.append(template.currency);
             case ORDINAL -> {
                 if (digits.charAt(0) != '#' && !isNegative && !template.hasPoint) {
                     var ending = CalendarNames.ordinal(digits);

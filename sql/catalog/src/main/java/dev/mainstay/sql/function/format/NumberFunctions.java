@@ -8,10 +8,12 @@ import static dev.mainstay.sql.function.StrictArguments.numeric;
 import static dev.mainstay.sql.function.StrictArguments.text;
 
 import dev.mainstay.sql.function.Builtins;
+import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.type.Numeric;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
+import org.jspecify.annotations.Nullable;
 
 /// `to_char` of numbers, and `to_number`.
 final class NumberFunctions {
@@ -22,23 +24,38 @@ final class NumberFunctions {
     private NumberFunctions() {}
 
     static void register(Builtins builtins) {
-        builtins.two("int4_to_char", (_, a, b) -> integer(int4(a), text(b), RoundingMode.HALF_EVEN))
-                .two("int8_to_char", (_, a, b) -> integer(int8(a), text(b), RoundingMode.HALF_UP))
-                .two("float4_to_char", (_, a, b) -> real(float4(a), text(b), FLOAT4_DIGITS))
-                .two("float8_to_char", (_, a, b) -> real(float8(a), text(b), FLOAT8_DIGITS))
-                .two("numeric_to_char", (_, a, b) -> number(numeric(a), text(b)))
+        builtins.two(
+                        "int4_to_char",
+                        (call, a, b) -> integer(int4(a), template(call, b), RoundingMode.HALF_EVEN))
+                .two(
+                        "int8_to_char",
+                        (call, a, b) -> integer(int8(a), template(call, b), RoundingMode.HALF_UP))
+                .two(
+                        "float4_to_char",
+                        (call, a, b) -> real(float4(a), template(call, b), FLOAT4_DIGITS))
+                .two(
+                        "float8_to_char",
+                        (call, a, b) -> real(float8(a), template(call, b), FLOAT8_DIGITS))
+                .two("numeric_to_char", (call, a, b) -> number(numeric(a), template(call, b)))
                 .two(
                         "numeric_to_number",
                         (_, a, b) ->
                                 text(b).isEmpty() ? null : NumberScanner.scan(text(a), text(b)));
     }
 
+    private static NumberTemplate template(CallSite call, @Nullable Object format) {
+        var template = NumberTemplate.of(text(format));
+        return template.hasCurrency
+                        && String.valueOf(call.env().setting("lc_monetary")).startsWith("en_US")
+                ? NumberTemplate.inDollars(text(format))
+                : template;
+    }
+
     /// Formats an integer.
     ///
     /// @param mode the rounding of the exponential form, which differs for int4 because PostgreSQL
     ///   converts it to float8
-    private static String integer(long value, String format, RoundingMode mode) {
-        var template = NumberTemplate.of(format);
+    private static String integer(long value, NumberTemplate template, RoundingMode mode) {
         if (template.isRoman) {
             return roman(template, (double) value);
         }
@@ -50,8 +67,7 @@ final class NumberFunctions {
         return NumberFormatter.roman(template, CalendarNames.roman((int) Math.rint(value)));
     }
 
-    private static String number(Numeric value, String format) {
-        var template = NumberTemplate.of(format);
+    private static String number(Numeric value, NumberTemplate template) {
         if (template.isRoman) {
             return roman(
                     template,
@@ -67,8 +83,7 @@ final class NumberFunctions {
         return write(template, value.toBigDecimal(), template.after, RoundingMode.HALF_UP);
     }
 
-    private static String real(double value, String format, int significant) {
-        var template = NumberTemplate.of(format);
+    private static String real(double value, NumberTemplate template, int significant) {
         if (template.isRoman) {
             return roman(template, value);
         }

@@ -81,7 +81,19 @@ final class NumberTemplate {
 
     int digitsBeforeSign;
 
+    boolean hasCurrency;
+
+    /// What `L` writes.
+    char currency = ' ';
+
     private NumberTemplate() {}
+
+    static NumberTemplate inDollars(String template) {
+        var parsed = new NumberTemplate();
+        parsed.parse(template);
+        parsed.currency = '$';
+        return parsed;
+    }
 
     static NumberTemplate of(String template) {
         var known = CACHE.get(template);
@@ -178,7 +190,8 @@ final class NumberTemplate {
             case BLANK -> isBlank = before == 0 && after == 0 && !hasZero();
             case EXPONENT -> exponent();
             case SIGN, MINUS, PLUS, PLUS_MINUS, BRACKETS -> sign(field);
-            case COMMA, GROUP, CODE, CURRENCY, ORDINAL, SPELLED -> {}
+            case CURRENCY -> hasCurrency = true;
+            case COMMA, GROUP, CODE, ORDINAL, SPELLED -> {}
         }
     }
 

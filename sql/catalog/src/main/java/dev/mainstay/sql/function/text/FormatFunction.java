@@ -6,7 +6,6 @@ import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.type.ArrayCodec;
 import dev.mainstay.sql.type.Ascii;
 import dev.mainstay.sql.type.Formats;
-import dev.mainstay.sql.type.IdentifierQuoting;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgType;
@@ -197,7 +196,7 @@ public final class FormatFunction {
         }
         var text = call.format(type(argument), value);
         return switch (conversion) {
-            case 'I' -> IdentifierQuoting.quote(text);
+            case 'I' -> QuoteFunctions.identifier(call, text);
             case 'L' -> QuoteFunctions.literal(text);
             default -> text;
         };

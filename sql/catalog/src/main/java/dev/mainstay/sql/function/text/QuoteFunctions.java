@@ -13,8 +13,15 @@ public final class QuoteFunctions {
 
     private QuoteFunctions() {}
 
+    /// Quotes a name as `quote_ident` does.
+    static String identifier(CallSite call, String name) {
+        return call.env().quotesAllIdentifiers()
+                ? IdentifierQuoting.quoteAlways(name)
+                : IdentifierQuoting.quote(name);
+    }
+
     public static void register(Builtins builtins) {
-        builtins.one("quote_ident", (_, a) -> IdentifierQuoting.quote(text(a)))
+        builtins.one("quote_ident", (call, a) -> identifier(call, text(a)))
                 .one("quote_literal", (_, a) -> literal(text(a)))
                 .one("quote_nullable", (_, a) -> a == null ? "NULL" : literal(text(a)))
                 .one("#1285", (call, a) -> literal(asText(call, a)))

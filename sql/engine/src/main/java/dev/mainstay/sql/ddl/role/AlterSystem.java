@@ -49,13 +49,26 @@ public final class AlterSystem {
                 && SettingRules.isAlready(find(name), StoredSettings.value(statement))) {
             return;
         }
-        if (name != null) {
+        boolean isReset =
+                switch (statement.kind()) {
+                    case RESET, DEFAULT, RESET_ALL -> true;
+                    case VALUE, CURRENT, MULTI -> false;
+                };
+        // An earlier release may have stored a setting that can now only be reset.
+        if (name != null
+                && !(isReset
+                        && RoleSettings.stored(ddl.view(), RoleSettings.SYSTEM, name) != null)) {
             checkChangeable(find(name), name);
         }
         if (RolePermissions.RULES.equalsIgnoreCase(name)) {
             ddl.context.transaction().store().require(Feature.CREATEROLE_RULES);
         }
-        new RoleDdl(ddl).set(RoleSettings.SYSTEM, 0, statement);
+        new RoleDdl(ddl)
+                .set(
+                        RoleSettings.SYSTEM,
+                        0,
+                        statement,
+                        String.valueOf(name).toLowerCase(Locale.ROOT));
         if (name != null && name.equalsIgnoreCase(STANDBY_NAMES)) {
             warnOfUnknownMembers(statement);
         } else if (name != null && name.equalsIgnoreCase("ha.archive")) {
@@ -145,7 +158,7 @@ public final class AlterSystem {
                             "ALTER SYSTEM SET ha.archive = 'file:///directory' turns archiving"
                                     + " on.");
         }
-        if (setting.context() == Setting.Context.INTERNAL) {
+        if (setting.context() == Setting.Context.INTERNAL || setting.isOfOneSession()) {
             throw new SqlException(
                     SqlState.CANT_CHANGE_RUNTIME_PARAM,
                     "parameter \"" + name + "\" cannot be changed");

@@ -144,7 +144,7 @@ public final class RoleDdl {
             }
             return null;
         }
-        if (text.startsWith(ScramSecret.PREFIX)) {
+        if (ScramSecret.parse(text) != null) {
             // Dumps contain the verifier in place of the password.
             return text;
         }
@@ -152,7 +152,8 @@ public final class RoleDdl {
             throw SqlErrors.notSupported("MD5 passwords are not supported")
                     .withHint("Give the password itself, or its SCRAM-SHA-256 verifier.");
         }
-        return ScramSecret.of(text).text();
+        var iterations = String.valueOf(ddl.context.env().setting("scram_iterations"));
+        return ScramSecret.of(text, Integer.parseInt(iterations)).text();
     }
 
     private @Nullable Long until(DefElem option) {
@@ -293,14 +294,7 @@ public final class RoleDdl {
             new StemmerChoice(ddl).set(database, set);
             return;
         }
-        try {
-            set(database, role, set, String.valueOf(set.name()));
-        } catch (SqlException e) {
-            if (database == RoleSettings.SYSTEM || e.isOfSessionOrNode()) {
-                throw e;
-            }
-            SettingRules.warnOrThrow(set.name(), e, text -> ddl.warn(e.state(), text));
-        }
+        set(database, role, set, String.valueOf(set.name()));
         if (isOfDatabase
                 && (set.name() == null || ServerVersion.SETTING.equalsIgnoreCase(set.name()))) {
             new StemmerChoice(ddl).afterVersionChange(database);
@@ -332,16 +326,8 @@ public final class RoleDdl {
         }
         switch (set.kind()) {
             case RESET_ALL -> values.keySet().removeIf(this::mayReset);
-            case RESET, DEFAULT -> values.remove(key);
-            case VALUE -> {
-                var value = StoredSettings.value(set);
-                SettingRules.check(
-                        String.valueOf(name), value, text -> ddl.warn(SqlState.WARNING, text));
-                values.put(key, value);
-            }
-            case CURRENT ->
-                    values.put(
-                            key, String.valueOf(ddl.context.env().setting(String.valueOf(name))));
+            case RESET, DEFAULT -> StoredSettings.remove(values, key);
+            case VALUE, CURRENT -> StoredSettings.put(values, key, set, ddl);
             case MULTI -> throw SqlException.unsupported("SET TRANSACTION of a role");
         }
         if (name != null && values.containsKey(key)) {

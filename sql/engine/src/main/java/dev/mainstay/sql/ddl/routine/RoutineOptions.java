@@ -7,7 +7,6 @@ import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.StoredSettings;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.kind.ParallelSafety;
 import dev.mainstay.sql.kind.RoutineKind;
@@ -108,28 +107,16 @@ final class RoutineOptions {
     }
 
     private void set(VariableSetStmt setting) {
-        try {
-            store(setting);
-        } catch (SqlException e) {
-            SettingRules.warnOrThrow(setting.name(), e, text -> ddl.warn(e.state(), text));
-        }
-    }
-
-    private void store(VariableSetStmt setting) {
         var name = String.valueOf(setting.name());
-        if (!ddl.permissions().isSuperuser()) {
-            SettingRules.checkSettable(name, false);
+        boolean isSuperuser = ddl.permissions().isSuperuser();
+        if (!isSuperuser || !setting.args().isEmpty()) {
+            SettingRules.checkSettable(name, isSuperuser);
         }
         var settings = new TreeMap<>(draft.settings());
         switch (setting.kind()) {
             case RESET_ALL -> settings.clear();
-            case RESET, DEFAULT -> settings.remove(name);
-            case VALUE -> {
-                var value = StoredSettings.value(setting);
-                SettingRules.check(name, value, text -> ddl.warn(SqlState.WARNING, text));
-                settings.put(name, value);
-            }
-            case CURRENT -> settings.put(name, String.valueOf(ddl.context.env().setting(name)));
+            case RESET, DEFAULT -> StoredSettings.remove(settings, name);
+            case VALUE, CURRENT -> StoredSettings.put(settings, name, setting, ddl);
             case MULTI -> throw SqlException.unsupported("SET TRANSACTION of a function");
         }
         draft.settings(Collections.unmodifiableMap(settings));

@@ -1,8 +1,6 @@
 package dev.mainstay.sql.ddl.table;
 
 import dev.mainstay.sql.ast.AlterTableCmd;
-import dev.mainstay.sql.error.ObjectErrors;
-import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 
 /// The actions of ALTER TABLE about features that do not exist here. An action that asks for the
@@ -11,18 +9,7 @@ final class InapplicableActions {
 
     void apply(AlterTableCmd action) {
         switch (action) {
-            case AlterTableCmd.SetTableSpace(var name) -> {
-                if (!name.equals("pg_default")) {
-                    throw ObjectErrors.noTablespace(name);
-                }
-            }
-            case AlterTableCmd.SetAccessMethod(var name) -> {
-                if (!name.equals("heap")) {
-                    throw SqlErrors.undefinedObject(
-                            "access method \"" + name + "\" does not exist");
-                }
-            }
-
+            case AlterTableCmd.SetTableSpace _, AlterTableCmd.SetAccessMethod _ -> {}
             case AlterTableCmd.OfType _ -> throw SqlException.unsupported("ALTER TABLE … OF");
 
             case AlterTableCmd.GenericOptions _ -> throw SqlException.unsupported("OPTIONS");

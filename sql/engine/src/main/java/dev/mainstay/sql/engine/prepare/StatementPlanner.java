@@ -296,6 +296,7 @@ public final class StatementPlanner {
                     .withHint("Set the role and row_security before Bind.");
         }
         check(planned.schemas(), planned.routines(), env);
+        RestrictedViews.check(planned.accesses(), work);
         AccessControl.check(
                 env.catalog(), env.session().identity().currentRole(), planned.accesses());
         for (var lock : planned.locks().locks()) {

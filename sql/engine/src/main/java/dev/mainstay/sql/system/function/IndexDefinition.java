@@ -65,7 +65,7 @@ record IndexDefinition(
     }
 
     private String body(boolean isOfConstraint) {
-        var text = new StringBuilder("USING ").append(index.method()).append(" (");
+        var text = new StringBuilder("USING ").append(catalog.quote(index.method())).append(" (");
         for (int i = 0; i < index.parts().size(); i++) {
             text.append(i == 0 ? "" : ", ").append(key(index.parts().get(i))).append(attributes(i));
             if (isOfConstraint) {

@@ -112,6 +112,11 @@ public final class WorkerEnv implements Env {
     }
 
     @Override
+    public boolean quotesAllIdentifiers() {
+        return catalog().quotesAll();
+    }
+
+    @Override
     public @Nullable String setting(String name) {
         throw abandon();
     }
