@@ -1,25 +1,54 @@
 package dev.mainstay.server.cluster;
 
+import dev.mainstay.sql.log.HarmlessSettings;
 import dev.mainstay.sql.service.Cluster.Event;
 import dev.mainstay.sql.service.Cluster.Kind;
 import dev.mainstay.sql.service.Cluster.LeaderChange;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// An event with the state that it led to, from which the next leader finds out what has changed
 /// since. Stored as lines of `name=value`; unknown names are ignored.
 ///
 /// @param voters from each member's full id to its name in SQL
-/// @param settings what ALTER SYSTEM, ALTER DATABASE and ALTER ROLE ALL have set
+/// @param settings what ALTER SYSTEM, ALTER DATABASE and ALTER ROLE ALL have set. Of a value that
+///   may be secret, only a hash is kept, which shows that it has changed
 record LoggedEvent(Event event, Map<String, String> voters, Map<String, String> settings) {
 
     private static final String VOTER = "voter.";
     private static final String SETTING = "setting.";
+    private static final String HASHED = "hash ";
+
+    /// A setting's name in a description, before its old or new value.
+    private static final Pattern BEFORE_VALUE =
+            Pattern.compile("(\\S++)(?: is reset(?= \\(was )|(?= = ))");
+
+    LoggedEvent {
+        settings = withoutSecrets(settings);
+    }
+
+    private static Map<String, String> withoutSecrets(Map<String, String> settings) {
+        var kept = new TreeMap<>(settings);
+        kept.replaceAll((name, value) -> {
+            var line = value.replaceAll("[\r\n]", " ");
+            return isHarmless(name) || line.matches(HASHED + "\\p{XDigit}{8}")
+                    ? line
+                    : HASHED + HexFormat.of().toHexDigits(line.hashCode());
+        });
+        return kept;
+    }
+
+    /// @param name a setting's name, after the words that say for whom it is set
+    private static boolean isHarmless(String name) {
+        return HarmlessSettings.contains(name.substring(name.lastIndexOf(' ') + 1));
+    }
 
     byte[] encode() {
         var lines = new StringBuilder();
@@ -46,21 +75,37 @@ record LoggedEvent(Event event, Map<String, String> voters, Map<String, String> 
         to.append(name).append('=').append(value.toString().replace('\n', ' ')).append('\n');
     }
 
-    /// Describes how `now` differs from this event's settings; null if they are equal.
-    @Nullable String changed(Map<String, String> now) {
+    /// Describes how the current settings differ from this event's; null if they are equal.
+    @Nullable String changed(Map<String, String> current) {
+        var now = withoutSecrets(current);
         var words = new ArrayList<String>();
         now.forEach((name, value) -> {
             var before = settings.get(name);
             if (!value.equals(before)) {
-                words.add(name + " = " + value + (before == null ? "" : " (was " + before + ")"));
+                words.add(name + (isHarmless(name) ? " = " + value : " is set") + was(name));
             }
         });
-        settings.forEach((name, before) -> {
-            if (!now.containsKey(name)) {
-                words.add(name + " is reset (was " + before + ")");
-            }
-        });
+        settings.keySet().stream()
+                .filter(name -> !now.containsKey(name))
+                .forEach(name -> words.add(name + " is reset" + was(name)));
         return words.isEmpty() ? null : String.join(", ", words);
+    }
+
+    private String was(String name) {
+        return settings.containsKey(name) && isHarmless(name)
+                ? " (was " + settings.get(name) + ")"
+                : "";
+    }
+
+    /// Returns a description up to its first value that may be secret. Releases up to 0.5 have
+    /// stored such values.
+    private static String shown(String description) {
+        for (var setting = BEFORE_VALUE.matcher(description); setting.find(); ) {
+            if (!isHarmless(setting.group(1))) {
+                return description.substring(0, setting.end()) + " ...";
+            }
+        }
+        return description;
     }
 
     static LoggedEvent decode(byte[] stored) {
@@ -81,13 +126,15 @@ record LoggedEvent(Event event, Map<String, String> voters, Map<String, String> 
                         lines.put(name, value);
                     }
                 });
+        var kind = Kind.valueOf(lines.getOrDefault("event", "OTHER").toUpperCase(Locale.ROOT));
+        var detail = lines.getOrDefault("detail", "");
         var event =
                 new Event(
                         number(lines, "at"),
-                        Kind.valueOf(lines.getOrDefault("event", "OTHER").toUpperCase(Locale.ROOT)),
+                        kind,
                         lines.getOrDefault("member", ""),
                         number(lines, "term"),
-                        lines.getOrDefault("detail", ""),
+                        kind == Kind.SETTING ? shown(detail) : detail,
                         change(lines));
         return new LoggedEvent(event, voters, settings);
     }

@@ -23,7 +23,6 @@ import dev.mainstay.sql.change.SlotStore;
 import dev.mainstay.sql.engine.SqlEngine;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.log.Secrets;
 import dev.mainstay.sql.maintenance.AutoAnalyze;
 import dev.mainstay.sql.maintenance.IndexUpgrade;
 import dev.mainstay.sql.session.Sessions;
@@ -300,9 +299,7 @@ final class SqlUpkeep implements AutoCloseable {
                                                     .name()
                                             + ": ";
                         };
-                known.values()
-                        .forEach((name, value) ->
-                                settings.put(whose + name, Secrets.shownSetting(name, value)));
+                known.values().forEach((name, value) -> settings.put(whose + name, value));
             }
         }
         return settings;

@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps passwords out of the log.
+/// Keeps passwords out of the log, and the values of all settings but [HarmlessSettings].
 ///
 /// The syntax tree cannot say where a password is: a mistyped statement has no tree, and dynamic
 /// SQL can take its password from any string. So words in the text mark a statement as *sensitive*,
@@ -28,6 +28,9 @@ public final class Secrets {
                             + "|\\\\?\"\\s*+:\\s*+\\\\?\")"
                             + "|://(?=[^/\\s@:]*+:[^\\s@]{0,500}+@)");
 
+    private static final Pattern INVALID_VALUE =
+            Pattern.compile("for parameter \"([^\"]*+)\":|argument for server process:");
+
     /// Functions that take a password or a key.
     private static final Pattern CRYPTO =
             Pattern.compile("(?i)(?:crypt(?:_iv|_bytea)?|hmac)\"?\\s*+\\(");
@@ -36,9 +39,13 @@ public final class Secrets {
     private static final Pattern WRITE = Pattern.compile("(?i)\\b(?:insert|update|merge)\\b");
     private static final Pattern PASSWORD = Pattern.compile("(?i)\\bpassword\\b");
     private static final Pattern KEYWORD =
-            Pattern.compile("(?i)\\b(?:password|connection(?!\\s++limit\\b)|identified\\s++by)\\b");
+            Pattern.compile(
+                    "(?i)\\b(?:password|connection(?!\\s++limit\\b)|identified\\s++by|options(?=\\s*+\\())\\b");
     private static final Pattern ROLE_DDL =
             Pattern.compile("(?i)\\b(?:create|alter)\\s++(?:role|user|group|subscription)\\b");
+    private static final Pattern SETTINGS_DDL =
+            Pattern.compile("(?i)\\balter\\s++(?:system|database)\\b");
+
     private static final Pattern STRING_START = Pattern.compile("'|\\$(?!\\d)");
     private static final Pattern STRING = Pattern.compile("'[^']*+'?");
     private static final Pattern QUOTED = Pattern.compile("\"([^\"]*+)\"?|'");
@@ -49,6 +56,7 @@ public final class Secrets {
     public static boolean isSensitive(String text) {
         int role = find(ROLE_DDL, text, true);
         return has(BEFORE_SECRET, text)
+                || HarmlessSettings.secretAfter(text) >= 0
                 || has(CRYPTO, text)
                 || (has(KEYWORD, text) && has(DDL, text))
                 || (has(PASSWORD, text) && has(WRITE, text))
@@ -65,14 +73,22 @@ public final class Secrets {
         return cut(text, visibleEnd(text, has(ROLE_DDL, text)));
     }
 
-    /// Returns a text that is no statement, up to a password in a connection string or in SQL.
+    /// Returns a text that is no statement, up to a password in a connection string or in SQL, or
+    /// up to the value in a message about a setting.
     public static String shownValue(String text) {
-        return cut(text, find(BEFORE_SECRET, text, true));
+        var invalid = INVALID_VALUE.matcher(text);
+        int value =
+                invalid.find()
+                                && (invalid.group(1) == null
+                                        || !HarmlessSettings.contains(invalid.group(1)))
+                        ? invalid.end()
+                        : text.length();
+        return cut(text, Math.min(value, find(BEFORE_SECRET, text, true)));
     }
 
-    /// Returns the part of a setting's value that the audit log and `ha.events` may show.
+    /// Returns what the audit log may show of a setting's value.
     public static String shownSetting(String name, String value) {
-        return name.toLowerCase(Locale.ROOT).endsWith("password") ? "..." : shownValue(value);
+        return HarmlessSettings.contains(name) ? value : "...";
     }
 
     /// Returns the plan of a sensitive statement without the contents of its strings.
@@ -86,6 +102,7 @@ public final class Secrets {
         var message = String.valueOf(error.getMessage());
         boolean isMistyped = error.state() == SqlState.SYNTAX_ERROR;
         if (!error.hasSecret()
+                && !mayQuoteSetting(error, statement)
                 && !isSensitive(statement, isMistyped)
                 && !isSensitive(fields.query(), isMistyped)
                 && !isSensitive(fields.where(), isMistyped)) {
@@ -102,12 +119,19 @@ public final class Secrets {
         int end = visibleEnd(text, isMistyped || has(ROLE_DDL, text));
         if (isMistyped
                 && fields.query() == null
-                && fields.position() > find(ROLE_DDL, text, true)) {
+                && fields.position()
+                        > Math.min(find(ROLE_DDL, text, true), find(SETTINGS_DDL, text, true))) {
             // The unexpected word may be a password without its quotes and its keyword.
             end = Math.min(end, fields.position() - 1);
         }
         var body = error.reworded(shownValue(shownMessage(error, text.substring(0, end))));
         return new LogEntry(level, body, statement == null ? null : cut(text, end), List.of());
+    }
+
+    /// Returns whether an error is about a bad value, which may have come from a secret setting.
+    private static boolean mayQuoteSetting(SqlException error, @Nullable String statement) {
+        return error.code().startsWith("22")
+                && HarmlessSettings.readsSecret(statement + " " + error.fields().where());
     }
 
     private static @Nullable String shownField(@Nullable String text) {
@@ -117,7 +141,10 @@ public final class Secrets {
     private static boolean isSensitive(@Nullable String text, boolean isMistyped) {
         return text != null
                 && (isSensitive(text)
-                        || (isMistyped && (has(KEYWORD, text) || has(ROLE_DDL, text))));
+                        || (isMistyped
+                                && (has(KEYWORD, text)
+                                        || has(ROLE_DDL, text)
+                                        || has(SETTINGS_DDL, text))));
     }
 
     /// Returns a message up to its first quotation that the visible statement does not contain.
@@ -147,6 +174,9 @@ public final class Secrets {
     /// @param mayLackQuotes whether a password may follow its keyword as a plain word
     private static int visibleEnd(String text, boolean mayLackQuotes) {
         int end = find(STRING_START, text, false);
+        // The value of a setting needs no quotes either.
+        int value = HarmlessSettings.secretAfter(text);
+        end = value < 0 ? end : Math.min(end, value);
         if (mayLackQuotes) {
             end =
                     Math.min(

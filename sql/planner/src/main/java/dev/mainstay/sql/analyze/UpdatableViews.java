@@ -1,5 +1,6 @@
 package dev.mainstay.sql.analyze;
 
+import dev.mainstay.sql.access.SecurityBarriers;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
@@ -14,7 +15,6 @@ import dev.mainstay.sql.query.Query.InnerView;
 import dev.mainstay.sql.query.Query.ViewCheck;
 import dev.mainstay.sql.query.QueryTree;
 import dev.mainstay.sql.query.RangeEntry;
-import dev.mainstay.sql.query.SecurityBarriers;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

@@ -1,11 +1,11 @@
 package dev.mainstay.sql.plan;
 
+import dev.mainstay.sql.access.SecurityBarriers;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.plan.tree.IndexCondition;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
-import dev.mainstay.sql.query.SecurityBarriers;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,10 +1,10 @@
 package dev.mainstay.sql.plan;
 
+import dev.mainstay.sql.access.SecurityBarriers;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.RangeEntry;
-import dev.mainstay.sql.query.SecurityBarriers;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

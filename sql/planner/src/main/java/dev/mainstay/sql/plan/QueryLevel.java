@@ -1,12 +1,12 @@
 package dev.mainstay.sql.plan;
 
+import dev.mainstay.sql.access.SecurityBarriers;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.RangeEntry;
-import dev.mainstay.sql.query.SecurityBarriers;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -1,11 +1,11 @@
 package dev.mainstay.sql.plan;
 
+import dev.mainstay.sql.access.SecurityBarriers;
 import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.RangeEntry;
-import dev.mainstay.sql.query.SecurityBarriers;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

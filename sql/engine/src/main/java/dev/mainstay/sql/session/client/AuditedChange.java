@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// A change of roles, databases, subscriptions, privileges or settings, for the audit log. Never
-/// contains a password.
+/// contains a password, or the value of a setting that may be secret.
 ///
 /// @param tag the command tag
 /// @param detail the affected roles or settings

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.table.modify;
 
+import dev.mainstay.sql.access.SecurityBarriers;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
@@ -12,7 +13,6 @@ import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Query.CheckKind;
-import dev.mainstay.sql.query.SecurityBarriers;
 import dev.mainstay.sql.table.scan.OwnRewrites;
 import dev.mainstay.sql.table.write.ResultTable;
 import dev.mainstay.sql.txn.Isolation;

@@ -1,8 +1,10 @@
-package dev.mainstay.sql.query;
+package dev.mainstay.sql.access;
 
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.function.BuiltInOperators;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.seed.Seed;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
