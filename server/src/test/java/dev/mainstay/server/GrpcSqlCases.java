@@ -38,6 +38,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What the SDK's [Sql] promises. [RoutedScriptsTest] runs these cases on its cluster.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -357,6 +359,16 @@ abstract class GrpcSqlCases {
         request.getLoginBuilder().setDatabase("sdk");
         SqlGrpc.newBlockingStub(channel).execute(request.build()).forEachRemaining(responses::add);
         return responses;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"insert into t values (2)", "delete from t where a = 2"})
+    void aCommitKeyThatHasCommitted_isRefused(String repeat) throws Exception {
+        var _ = execute(request("insert into t values (1)").setCommitKey(repeat));
+
+        assertThatThrownBy(() -> execute(request(repeat).setCommitKey(repeat)))
+                .hasMessageContainingAll("23505", "ha.idempotency_key");
+        assertThat(rows()).isEqualTo("1");
     }
 
     @Test

@@ -31,6 +31,11 @@ public enum Feature {
     /// Release 0.4 would take a base backup's file of a later generation for damaged.
     ARCHIVE_GENERATIONS(5, "a new generation of names in the archive"),
 
+    /// Release 0.5 knows a key only as the id of its commit, which all roles share.
+    KEYS_OF_ROLES(6, "a second idempotency key in one transaction"),
+
+    OUTCOME_SINCE(6, "a definition that calls ha.outcome with two arguments"),
+
     /// Release 0.4 would postpone all but the first of these commands.
     SHARED_INTENT_ENTRIES(IntentSchedule.SHARING_FORMAT, "several large transactions in one entry"),
 

@@ -11,6 +11,7 @@ import dev.mainstay.jepsen.history.OpFailure;
 import io.grpc.Status;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
+import org.postgresql.util.PSQLException;
 
 /// Classifies a failed call for the history: it certainly had no effect, or its outcome is unknown.
 ///
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// unknown unless the exception proves that it was not executed.
 ///
 /// @param type [Event.Type#FAIL] or [Event.Type#INFO]
-record FailedCalls(Event.Type type, OpFailure failure) {
+public record FailedCalls(Event.Type type, OpFailure failure) {
 
     static FailedCalls ofRead(MainstayException e) {
         return new FailedCalls(Event.Type.FAIL, new OpFailure(kind(e), text(e)));
@@ -44,6 +45,13 @@ record FailedCalls(Event.Type type, OpFailure failure) {
         var isCertain = kind == OpFailure.Kind.REFUSED || kind == OpFailure.Kind.OVERLOAD;
         return new FailedCalls(
                 isCertain ? Event.Type.FAIL : Event.Type.INFO, new OpFailure(kind, text(status)));
+    }
+
+    /// Returns whether an error says that a transaction with the same idempotency key has
+    /// committed.
+    public static boolean isRepeat(SQLException e) {
+        var fields = e instanceof PSQLException ours ? ours.getServerErrorMessage() : null;
+        return fields != null && "ha.idempotency_key".equals(fields.getConstraint());
     }
 
     /// Classifies a failed SQL transaction. Its outcome is unknown only if the connection or the

@@ -151,7 +151,7 @@ final class SqlCounterWorkload implements Workload {
             var isUnknown = false;
             for (var attempt = 1; ; attempt++) {
                 try {
-                    return link.run(c -> carryOut(c, addition));
+                    return link.runOnce(c -> carryOut(c, addition));
                 } catch (SqlFailure e) {
                     isUnknown |= e.attempt().type() == Event.Type.INFO;
                     if (attempt == ATTEMPTS_MAX) {
@@ -188,7 +188,7 @@ final class SqlCounterWorkload implements Workload {
                 var _ =
                         client.read(
                                 new Invocation("repeat", tree, CallMetadata.NOTHING),
-                                () -> link.run(c -> carryOut(c, addition)),
+                                () -> link.runOnce(c -> carryOut(c, addition)),
                                 _ -> ReplyEvents.ok(tree, 0));
             }
         }

@@ -109,6 +109,16 @@ final class SqlLink implements AutoCloseable {
 
     /// Runs the work and commits. Throws [SqlFailure] on an error.
     <T> T run(Work<T> work) {
+        return run(work, Optional.empty());
+    }
+
+    /// Like [#run], for work with an idempotency key. Returns true also if an earlier attempt has
+    /// committed.
+    boolean runOnce(Work<Boolean> work) {
+        return run(work, Optional.of(true));
+    }
+
+    private <T> T run(Work<T> work, Optional<T> ifRepeated) {
         var isCommitting = false;
         try {
             var open = connection == null ? connect() : connection;
@@ -120,6 +130,12 @@ final class SqlLink implements AutoCloseable {
             }
             return result;
         } catch (SQLException e) {
+            if (ifRepeated.isPresent() && FailedCalls.isRepeat(e)) {
+                if (!rollsBack()) {
+                    close();
+                }
+                return ifRepeated.get();
+            }
             var attempt = FailedCalls.ofSql(e, isCommitting);
             if (!attempt.isConflict() || !rollsBack()) {
                 close();

@@ -2,6 +2,7 @@ package dev.mainstay.jepsen.rehearsal;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.mainstay.client.jdbc.MainstayDriver;
+import dev.mainstay.jepsen.workload.FailedCalls;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
@@ -188,12 +189,15 @@ final class Traffic {
             trace.enter("commit" + where);
             connection.commit();
         } catch (SQLException e) {
-            if (isRollback(e)) {
+            var isRepeat = FailedCalls.isRepeat(e);
+            if (isRepeat || isRollback(e)) {
                 // The pool's own rollback would have no time limit.
                 trace.enter("rollback" + where);
                 connection.rollback();
             }
-            throw e;
+            if (!isRepeat) {
+                throw e;
+            }
         }
     }
 

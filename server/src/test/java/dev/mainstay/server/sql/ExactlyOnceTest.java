@@ -72,8 +72,8 @@ class ExactlyOnceTest {
     void whatIsSentTwice_isDoneOnce() throws SQLException {
         assertThat(begin("one")).isEmpty();
         assertThat(answer(session, "COMMIT")).isEmpty();
-        assertThat(begin("one")).isEqualTo("01000");
-        assertThat(answer(session, "COMMIT")).isEmpty();
+        assertThat(begin("one")).isEqualTo("23505");
+        answer(session, "ROLLBACK");
         begin("two");
         answer(session, "COMMIT");
 
@@ -96,9 +96,33 @@ class ExactlyOnceTest {
     }
 
     @Test
+    void aKeyCoversTheStatementsBeforeTheNextSync() throws SQLException {
+        var both = "SET LOCAL ha.idempotency_key = 'one'; UPDATE counter SET n = n + 1";
+        answer(session, both);
+
+        assertThat(answer(session, both)).isEqualTo("23505");
+        assertThat(count()).isEqualTo("1");
+    }
+
+    @Test
+    void aRequestThatMayBeOlderThanTheAnswerAborted_doesNotCommit() throws SQLException {
+        var write =
+                "UPDATE counter SET n = n + 1"
+                        + " WHERE set_config('ha.idempotency_key', 'one', true) IS NOT NULL";
+        assertThat(answer(other, "SELECT ha.outcome('one')")).isEqualTo("aborted");
+
+        assertThat(answer(session, write)).isEqualTo("40001");
+        assertThat(count()).isEqualTo("0");
+        assertThat(answer(session, write)).isEmpty();
+        assertThat(count()).isEqualTo("1");
+    }
+
+    @Test
     void aKeyNamesOneTransaction_notASession() throws SQLException {
         assertThat(answer(session, "SET ha.idempotency_key = 'one'")).isEqualTo("22023");
         assertThat(answer(session, "SET LOCAL ha.idempotency_key = 'one'")).isEqualTo("25P01");
+        assertThat(answer(session, "SELECT set_config('ha.idempotency_key', 'one', true)"))
+                .isEqualTo("25P01");
         assertThat(answer(session, "UPDATE counter SET n = n + 1")).isEmpty();
 
         assertThat(answer(other, "SELECT ha.outcome('one')")).isEqualTo("aborted");

@@ -123,10 +123,9 @@ class LargeCommitTest {
 
     @Test
     void anIdempotencyKey_worksAtAnySize() {
-        for (int i = 0; i < 2; i++) {
-            assertThat(ask("begin; set local ha.idempotency_key = 'k'; " + UPDATE_ALL + "; commit"))
-                    .doesNotContain("54000");
-        }
+        var keyed = "set local ha.idempotency_key = 'k'; " + UPDATE_ALL;
+        assertThat(ask(keyed)).doesNotContain("! ");
+        assertThat(ask(keyed)).contains("! 23505 ");
 
         assertThat(ask(SUMMARY)).isEqualTo("400|1|1");
     }

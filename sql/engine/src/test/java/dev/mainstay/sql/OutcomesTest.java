@@ -8,11 +8,18 @@ import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.client.Login;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.TransactionManager;
+import dev.mainstay.sql.txn.store.ReplicatedStore.Effects;
 import dev.mainstay.sql.txn.store.TransactionStatus;
+import dev.mainstay.statemachine.command.TxnId;
+import dev.mainstay.support.MessageDigests;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What a client learns of a commit whose answer got lost, and for how long an idempotency key
@@ -107,15 +114,16 @@ class OutcomesTest {
             replica.loseNextAnswer();
 
             var error = catchThrowableOfType(SqlException.class, () -> payer.query("commit"));
-            var query = "SELECT ha.outcome('k''s')";
-            assertThat(payer.fail(error).fields().hint()).isEqualTo(query + " tells.");
-            assertThat(client.ask(payer, query)).contains("committed");
+            var hint = String.valueOf(payer.fail(error).fields().hint());
+            assertThat(hint).startsWith("SELECT ha.outcome('k''s', '0/");
+            assertThat(client.ask(payer, hint.replace(" tells.", ""))).contains("committed");
         }
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 50})
-    void aKeyHolds_afterItsAbortedTriesAreForgotten(int aborted) {
+    @CsvSource({"1, 5", "50, 5", "2, 6"})
+    void aKeyHolds_afterItsAbortedTriesAreForgotten(int aborted, int format) {
+        replica.setFormat(format);
         for (int i = 0; i < aborted; i++) {
             assertThat(ask("select ha.outcome('k')")).isEqualTo("aborted");
         }
@@ -132,8 +140,8 @@ class OutcomesTest {
         transactions.deleteGarbage();
 
         try (var view = replica.open();
-                var counters = view.records(new byte[] {'c', 'I'}, new byte[] {'c', 'J'}, false)) {
-            assertThat(counters.next()).as("a counter outlives its outcome").isFalse();
+                var counters = view.records(new byte[] {'c', 'I'}, new byte[] {'c', 'L'}, false)) {
+            assertThat(counters.next()).as("a record outlives its outcome").isFalse();
         }
         assertThat(pay()).isEqualTo("2");
     }
@@ -145,7 +153,10 @@ class OutcomesTest {
         ask(BEGIN_PAYMENT);
         replica.forgetOutcomesBefore(afterFirst);
 
-        assertThat(client.ask(other, "select ha.outcome('k')")).startsWith("aborted");
+        assertThat(client.ask(other, "select ha.outcome('k', ha.snapshot_lsn())"))
+                .startsWith("aborted");
+        replica.forgetOutcomesBefore(passTime());
+        transactions.deleteGarbage();
         assertThat(ask("commit")).startsWith("! 40001 ");
     }
 
@@ -154,13 +165,168 @@ class OutcomesTest {
         ask("begin isolation level serializable; table payment");
         ask("set local ha.idempotency_key = 'k'; insert into payment values (1)");
         replica.beforeNextCommit(() -> {
-            assertThat(transactions.outcome("k")).isEqualTo(TransactionStatus.ABORTED);
+            assertThat(client.ask(other, "select ha.outcome('k')")).startsWith("aborted");
             passTime();
             replica.passRecentBound();
         });
 
         assertThat(client.ask(session, "commit")).contains("! 40001 ");
         assertThat(ask("select count(*) from payment")).isEqualTo("0");
+    }
+
+    @Test
+    void aForgottenCommit_isUnknown_andOnlyLaterKeysCanBeAborted() {
+        var before = ask("select ha.snapshot_lsn()");
+        pay();
+        replica.forgetOutcomesBefore(passTime());
+        transactions.deleteGarbage();
+        var after = ask("select ha.snapshot_lsn()");
+
+        assertThat(ask("select ha.outcome('k', '" + before + "')")).isEqualTo("unknown");
+        assertThat(ask("select ha.outcome('k') is null")).isEqualTo("t");
+        assertThat(ask("select ha.outcome('new', '" + after + "')")).isEqualTo("aborted");
+        assertThat(ask("select ha.outcome('new', 'FFF/0')")).isEqualTo("unknown");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {5, 6})
+    void theLoserOfARace_getsTheErrorOfARepeat_andCountsAsAborted(int format) {
+        replica.setFormat(format);
+        ask(BEGIN_PAYMENT);
+        var number = ask("select pg_current_xact_id()");
+        replica.beforeNextCommit(
+                () -> client.ask(other, BEGIN_PAYMENT.replace("(1)", "(2)") + "; commit"));
+
+        assertRepeat("commit");
+        assertThat(ask("select array_agg(a) from payment")).isEqualTo("{2}");
+        assertThat(ask("select pg_xact_status('" + number + "')")).isEqualTo("aborted");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"insert into payment values (1)", "table noise", "select 1 / 0"})
+    void anOpenAttempt_learnsOfTheOtherCommitAtItsNextStatement(String statement) {
+        ask("begin; set local ha.idempotency_key = 'k'");
+        client.ask(other, BEGIN_PAYMENT + "; commit");
+
+        assertRepeat(statement);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "set local $key = 'k'; $write",
+                "$write; set local $key = 'k'",
+                "$write where $set is not null",
+                "do $$ begin perform $set; $write; end $$",
+                "do $$ begin perform $set; $write; commit; end $$",
+                "do $$ begin begin perform $set; exception when others then end; $write; end $$",
+                "begin; savepoint s; set local $key = 'k'; rollback to s; $write; commit",
+                "begin; set local $key = 'k'; savepoint s; set local $key = 'j'; rollback to s;"
+                        + " $write; commit",
+                "begin; set local $key = 'k'; reset all; $write; commit",
+                "begin; set local $key = 'k'; set local $key = ''; $write; commit",
+                "select pay()"
+            })
+    void aKeyAppliesToItsTransaction_howeverItIsSet(String form) {
+        var set = "set_config('ha.idempotency_key', 'k', true)";
+        var write = "insert into payment select (select count(*) from payment)";
+        ask(
+                "create function pay() returns void language sql as $$ select %s; %s $$"
+                        .formatted(set, write));
+        var text =
+                form.replace("$key", "ha.idempotency_key")
+                        .replace("$set", set)
+                        .replace("$write", write);
+
+        assertThat(client.ask(session, text)).doesNotContain("! ");
+        assertRepeat(text);
+        ask("rollback");
+        assertThat(ask("select count(*) from payment")).isEqualTo("1");
+        assertThat(ask("select current_setting('ha.idempotency_key') = ''")).isEqualTo("t");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "alter role postgres set ha.idempotency_key = 'k'",
+                "alter database postgres set ha.idempotency_key = 'k'",
+                "alter system set ha.idempotency_key = 'k'",
+                "select set_config('ha.idempotency_key', 'k', false)",
+                "create function f() returns int set ha.idempotency_key = 'k' return 1"
+            })
+    void aKeyThatWouldOutlastATransaction_isRefused(String statement) {
+        assertThat(ask(statement)).startsWith("! 22023 ");
+    }
+
+    private void assertRepeat(String text) {
+        var error =
+                session.fail(catchThrowableOfType(SqlException.class, () -> session.query(text)));
+        assertThat(error.code()).isEqualTo("23505");
+        assertThat(error.fields().constraint()).isEqualTo("ha.idempotency_key");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5, 5", "5, 6", "6, 6"})
+    void eachRoleHasItsOwnKeys(int firstFormat, int secondFormat) {
+        ask("create role clerk; grant all on payment to clerk");
+        replica.setFormat(firstFormat);
+        assertThat(pay()).isEqualTo("1");
+        replica.setFormat(secondFormat);
+
+        ask("set role clerk");
+        assertThat(pay()).as("SET ROLE keeps the session user").isEqualTo("1");
+        ask("set session authorization clerk");
+        assertThat(ask("select ha.outcome('k')")).isEqualTo("aborted");
+        assertThat(pay()).isEqualTo("2");
+        assertThat(pay()).isEqualTo("2");
+    }
+
+    @Test
+    void anAttemptFromBeforeTheEndOfAnUpgrade_excludesOneFromAfterIt() {
+        replica.setFormat(5);
+        ask(BEGIN_PAYMENT);
+        replica.setFormat(6);
+        client.ask(other, BEGIN_PAYMENT.replace("(1)", "(2)") + "; commit");
+
+        assertRepeat("commit");
+    }
+
+    /// Returns the id under which release 0.5 commits the first attempt with the key `k`.
+    private static TxnId idOfRelease05() {
+        var name = "ha.idempotency_key/1/k".getBytes(StandardCharsets.UTF_8);
+        var hash = ByteBuffer.wrap(MessageDigests.sha256().digest(name));
+        return new TxnId(hash.getLong() | 1, hash.getLong());
+    }
+
+    private void commitAsRelease05() {
+        var _ = replica.commit(new Effects(0, List.of(), List.of()).under(idOfRelease05(), 0));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {5, 6})
+    void aKeyThatRelease05HasStored_stopsARepeat(int format) {
+        replica.setFormat(format);
+        commitAsRelease05();
+
+        assertThat(ask("select ha.outcome('k')")).isEqualTo("committed");
+        assertRepeat(BEGIN_PAYMENT);
+    }
+
+    @Test
+    void duringAnUpgrade_anAttemptLosesToOneOfRelease05() {
+        replica.setFormat(5);
+        ask(BEGIN_PAYMENT);
+        replica.beforeNextCommit(this::commitAsRelease05);
+
+        assertRepeat("commit");
+    }
+
+    @Test
+    void duringAnUpgrade_release05SeesTheCommit() {
+        replica.setFormat(5);
+        pay();
+
+        assertThat(replica.status(idOfRelease05())).isEqualTo(TransactionStatus.COMMITTED);
     }
 
     @ParameterizedTest

@@ -59,12 +59,16 @@ public final class CatalogPrefix {
     /// A range of rows that no table uses any more, and that is kept for readers of the past.
     public static final byte RETAINED_RANGE = 'H';
 
-    /// The number of the current attempt under an idempotency key.
+    /// The number of the current attempt under an idempotency key, as releases up to 0.5 count.
     public static final byte ATTEMPT_COUNTER = 'I';
 
     /// What a session of the JDBC driver has committed last, or that it may commit no more.
     /// Releases that do not know these keys store them and never read them.
     public static final byte RECEIPT = 'J';
+
+    /// That a transaction has committed with an idempotency key, or that its outcome was asked for.
+    /// Releases that do not know these keys store them and never read them.
+    public static final byte IDEMPOTENCY_KEY = 'K';
 
     /// A replication slot.
     public static final byte SLOT = 'L';

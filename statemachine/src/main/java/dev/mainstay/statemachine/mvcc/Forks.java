@@ -31,6 +31,14 @@ public final class Forks {
         return Long.toString(fork.revision()).getBytes(StandardCharsets.UTF_8);
     }
 
+    /// Returns the LSN from which this history has gone on after its last fork; 0 without a fork.
+    public static long lastEnd(ReadView view) {
+        return view.settings(PREFIX).stream()
+                .mapToLong(fork -> Long.parseLong(fork.name().substring(PREFIX.length())) + 1)
+                .max()
+                .orElse(0);
+    }
+
     /// Returns the LSN of the first fork that came after the commit of `revision`.
     public static OptionalLong firstAfter(ReadView view, long revision) {
         return view.settings(PREFIX).stream()

@@ -67,6 +67,15 @@ public final class History {
         }
     }
 
+    /// Returns the LSN of the first commit from `revision` on, or the state's LSN if there is none.
+    /// `revision` must be at least the history floor or the outcome floor.
+    public long lsnFrom(long revision) {
+        try (var changes = from(revision)) {
+            var first = changes.nextPart();
+            return first == null ? metadata.position().lsn() : first.lsn();
+        }
+    }
+
     /// Returns the revision that is visible at `lsn`, which must be at least [#begin].
     public long revisionAt(long lsn) {
         try (var changes = after(lsn)) {

@@ -57,6 +57,7 @@ final class RequestRunner {
             error = fail(SqlException.of(e));
         }
         session.idle();
+        session.awaitClient();
         writer.finish(error, revision());
         if (!isLastRequest) {
             return null;
@@ -93,9 +94,12 @@ final class RequestRunner {
         if (begins) {
             runOwn("BEGIN");
         }
+        if (!key.isEmpty() && (isWhole || request.getCommit())) {
+            session.nameCommit(RequestParser.checked(key));
+        }
         request.getStatementsList().forEach(this::runStatement);
         if (isWhole || request.getCommit() || (commits && !session.hasChanges())) {
-            commit(key);
+            commit();
         } else if (stream.hasOneRequest() && session.state() != 'I') {
             throw new SqlException(
                             SqlState.INVALID_TRANSACTION_STATE,
@@ -147,16 +151,13 @@ final class RequestRunner {
         session.context().isInMultiStatementQuery = false;
     }
 
-    private void commit(String key) {
+    private void commit() {
         isLastRequest = true;
         stream.checkNotEnding();
         if (session.state() == 'E') {
             throw new SqlException(
                     SqlState.IN_FAILED_SQL_TRANSACTION,
                     "the transaction is rolled back, because one of its statements has failed");
-        }
-        if (!key.isEmpty() && session.hasChanges()) {
-            session.nameCommit(RequestParser.checked(key));
         }
         runOwn("COMMIT");
     }

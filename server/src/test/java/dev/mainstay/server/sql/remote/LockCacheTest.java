@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.txn.IdempotencyKey;
 import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.TransactionManager;
@@ -212,9 +213,11 @@ class LockCacheTest {
 
     @Test
     void anIdempotencyKeyThatTravelledWithALock_isAnnulledWhenTheLockIsRevoked() {
-        var attempt = follower.attempt("key");
+        nodes.second.setFormat(5);
+        var attempt = follower.idempotencyKeys().begin();
+        attempt.add(new IdempotencyKey(1, 10, "key"));
         var writer = holder(follower, 1, ROW_EXCLUSIVE);
-        writer.locks().expectCommitUnder(attempt.id());
+        attempt.beginStatement(writer);
         writer.keyLocks().lock(ROW, RowLockMode.UPDATE, LockWait.BLOCK);
         writer.put(ROW, new byte[] {1});
         nodes.second.beforeNextCommit(() -> {

@@ -66,9 +66,11 @@ public interface Backend {
     /// Returns a transaction's status as `pg_xact_status()` shows it; null if it is unknown.
     @Nullable String transactionStatus(long id);
 
-    /// Returns the status of the transaction with an idempotency key. An attempt that has not
-    /// committed yet can no longer commit.
-    @Nullable String outcome(String key);
+    /// Returns the status of the transaction with an idempotency key, or null if it is unknown. An
+    /// attempt that has not committed yet can no longer commit.
+    ///
+    /// @param since an LSN from before the first attempt's commit
+    @Nullable String outcome(String key, long since);
 
     /// Returns the settings that `pg_settings` lists for the current role.
     Collection<Setting> settings();

@@ -247,7 +247,8 @@ public final class SessionSettings {
             reset(setting, isLocal);
             return;
         }
-        var kept = session.accept(setting, check(setting, name, value), isLocal);
+        boolean isKey = isLocal && setting.name().equals("ha.idempotency_key");
+        var kept = session.accept(setting, isKey ? value : check(setting, name, value), isLocal);
         if (kept != null) {
             put(SettingList.key(name), kept, isLocal);
         }

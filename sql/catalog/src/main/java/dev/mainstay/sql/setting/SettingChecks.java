@@ -31,6 +31,7 @@ final class SettingChecks {
             case AsOfSetting.NAME ->
                     throw SqlErrors.notSupported(
                             "parameter \"ha.as_of\" can be set only for a session");
+            case "ha.idempotency_key" -> withoutKey(value);
             case "ha.archive" -> archive(name, value);
             case "ha.min_lsn" -> position(name, value);
             case "synchronous_standby_names" -> {
@@ -132,6 +133,14 @@ final class SettingChecks {
                     .withDetail("List syntax is invalid.");
         }
         return names;
+    }
+
+    /// Checks a default. A session's own SET does not come here.
+    private static String withoutKey(String value) {
+        if (!value.isEmpty()) {
+            throw SettingRules.keyOutsideTransaction();
+        }
+        return value;
     }
 
     private static String withoutOids(String value) {

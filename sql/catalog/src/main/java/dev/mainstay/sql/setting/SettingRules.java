@@ -120,6 +120,12 @@ public final class SettingRules {
         }
     }
 
+    /// Returns the error for an idempotency key that would outlast a transaction.
+    public static SqlException keyOutsideTransaction() {
+        return SqlErrors.invalidParameter("ha.idempotency_key names one transaction only")
+                .withHint("Use SET LOCAL after BEGIN.");
+    }
+
     static void checkSuperuser(String name, boolean isSuperuser) {
         if (!isSuperuser) {
             throw SqlErrors.denied("permission denied to set parameter \"" + name + "\"");

@@ -35,6 +35,8 @@ public final class StoredCalls {
             warn(function.name());
         } else if (OF_FORMAT_5.matcher(function.source()).matches()) {
             require.accept(Feature.NEW_FUNCTIONS);
+        } else if (function.source().equals("ha_outcome_since")) {
+            require.accept(Feature.OUTCOME_SINCE);
         }
     }
 

@@ -67,6 +67,7 @@ final class PortalRunner {
     void runSimple(StatementSource source, boolean isLast) {
         var statement = source.statement();
         context.tracking.begin(source);
+        context.commits.statement = statement;
         context.failover.isMidQuery = !isLast;
         context.block.checkNotFailed(statement);
         boolean isAlone =
@@ -245,6 +246,7 @@ final class PortalRunner {
     void execute(Portal portal, long max) {
         var statement = portal.compiled.source().statement();
         context.tracking.begin(portal.compiled.source());
+        context.commits.statement = statement;
         context.block.checkNotFailed(statement);
         context.block.start(context.env.statementMicros());
         executions++;

@@ -72,12 +72,11 @@ public final class Session implements AutoCloseable {
     public boolean hasChanges() {
         return context.block.hasWritten()
                 || context.listening.hasNotifications()
-                || context.commits.attempt() != null;
+                || context.commits.keys() != null;
     }
 
-    /// Lets `ha.outcome` find the open transaction's commit under a new key, unless the transaction
-    /// has an `ha.idempotency_key`. The commit fails if `ha.outcome` has been asked about the key
-    /// before.
+    /// Gives the open transaction an idempotency key that is meant for this one attempt. The commit
+    /// fails if `ha.outcome` has been asked about the key before.
     public void nameCommit(String key) {
         context.commits.nameCommit(key);
     }
@@ -287,8 +286,9 @@ public final class Session implements AutoCloseable {
     /// Handles an error: rolls back an implicit transaction, or marks the block as failed. Returns
     /// the error to send to the client.
     public SqlException fail(SqlException error) {
-        var explained =
+        var verified =
                 context.verifyError(context.failover.explain(context.interrupts.explain(error)));
+        var explained = context.commits.explain(verified);
         context.log.error(LogLevel.ERROR, explained);
         context.counters.failed(explained);
         context.statistics.countError(explained.state());
@@ -331,6 +331,7 @@ public final class Session implements AutoCloseable {
 
     /// Marks the session as waiting for its client.
     public void idle() {
+        context.commits.noteReady();
         context.cancellation.endWork(true);
         context.admission.endRequest();
         context.isInImplicitBlock = false;
@@ -341,6 +342,7 @@ public final class Session implements AutoCloseable {
 
     /// Notes that the session's thread is about to wait for the client's next message.
     public void awaitClient() {
+        context.commits.noteAnswered();
         context.cancellation.endWork(false);
         context.admission.leave();
         NodeHeap.OF_PROCESS.done();

@@ -125,8 +125,8 @@ public final class SessionBackend implements Backend {
     }
 
     @Override
-    public @Nullable String outcome(String key) {
-        var status = context.node.transactions().outcome(context.sessionLocks.scoped(key));
+    public @Nullable String outcome(String key, long since) {
+        var status = context.commits.outcome(key, since);
         return status == null ? null : status.label();
     }
 

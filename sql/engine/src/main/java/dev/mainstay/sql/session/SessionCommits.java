@@ -1,39 +1,67 @@
 package dev.mainstay.sql.session;
 
-import dev.mainstay.sql.setting.SessionSettings;
-import dev.mainstay.sql.txn.IdempotentAttempt;
+import dev.mainstay.sql.ast.PreparableStmt.SelectStmt;
+import dev.mainstay.sql.ast.SessionStmt.VariableSetStmt;
+import dev.mainstay.sql.ast.Statement;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.setting.SettingRules;
+import dev.mainstay.sql.txn.IdempotencyKey;
+import dev.mainstay.sql.txn.IdempotencyKeys;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.TransactionKeys;
 import dev.mainstay.sql.txn.TransactionManager;
-import dev.mainstay.sql.txn.owner.SessionLocks;
 import dev.mainstay.sql.txn.store.SessionAsyncCommits;
+import dev.mainstay.sql.txn.store.TransactionStatus;
 import org.jspecify.annotations.Nullable;
 
 /// Commits a session's transactions: synchronously, asynchronously, or once for an idempotency key.
 /// Knows the LSN that covers the session's commits.
 final class SessionCommits {
 
+    private final SessionContext context;
     private final TransactionManager transactions;
-    private final SessionSettings settings;
-    private final SessionLocks session;
 
     final SessionAsyncCommits async = new SessionAsyncCommits();
 
-    /// The attempt under the transaction's idempotency key; see [#setIdempotencyKey].
-    private @Nullable IdempotentAttempt attempt;
+    /// The transaction's idempotency keys; null if it has none.
+    private @Nullable TransactionKeys keys;
 
-    /// The attempt of [#nameCommit].
-    private @Nullable IdempotentAttempt named;
+    /// The value of `ha.idempotency_key`.
+    private String lastKey = "";
+
+    /// Whether a client's SET or SELECT has set the key, and not a function or a write.
+    private boolean isKeySetAlone;
+
+    /// This node's LSN when the session last became ready for a query.
+    private long readyAt;
+
+    /// See [TransactionKeys#checkCommit].
+    private long answeredAt;
+
+    /// The client's statement that has begun last.
+    @Nullable Statement statement;
 
     private long committedLsn;
 
     /// Whether `committedLsn` may not cover the session's asynchronous commits yet.
     private boolean isLsnPending;
 
-    SessionCommits(
-            TransactionManager transactions, SessionSettings settings, SessionLocks session) {
-        this.transactions = transactions;
-        this.settings = settings;
-        this.session = session;
+    SessionCommits(SessionContext context) {
+        this.context = context;
+        transactions = context.node.transactions();
+        noteReady();
+        noteAnswered();
+    }
+
+    /// Notes that the client is about to get an answer.
+    void noteReady() {
+        readyAt = transactions.store().lsn();
+    }
+
+    /// Notes that no request has arrived ahead of the last answer, as in a pipeline.
+    void noteAnswered() {
+        answeredAt = readyAt;
     }
 
     /// Returns an LSN that covers all commits of this session; 0 if there was none.
@@ -46,36 +74,85 @@ final class SessionCommits {
         return committedLsn;
     }
 
-    /// Sets the transaction's idempotency key, or none if `key` is empty. Returns whether that key
-    /// was committed before.
-    boolean setIdempotencyKey(String key) {
-        attempt = key.isEmpty() ? null : transactions.attempt(session.scoped(key));
-        return attempt != null && attempt.isCommitted();
-    }
-
-    void forgetAttempt() {
-        attempt = null;
-        named = null;
-    }
-
-    /// Returns the attempt, or null if there is no key or ROLLBACK TO has undone its SET.
-    @Nullable IdempotentAttempt attempt() {
-        var current = attempt;
-        return current != null
-                        && current.key().equals(session.scoped(settings.get("ha.idempotency_key")))
-                ? current
-                : named;
+    /// Runs a SET of `ha.idempotency_key`. No value takes a key away.
+    void setKey(String text, boolean isLocal) {
+        if (text.isEmpty()) {
+            return;
+        }
+        if (!isLocal) {
+            throw SettingRules.keyOutsideTransaction();
+        }
+        isKeySetAlone =
+                !context.isInside()
+                        && !context.isInFunction()
+                        && (statement instanceof VariableSetStmt
+                                || statement instanceof SelectStmt);
+        lastKey = text;
+        begunKeys().add(key(text));
     }
 
     /// See [Session#nameCommit].
-    void nameCommit(String key) {
-        named = transactions.firstAttempt(session.scoped(key));
+    void nameCommit(String text) {
+        begunKeys().addNew(key(text));
+    }
+
+    private TransactionKeys begunKeys() {
+        var begun = keys == null ? transactions.idempotencyKeys().begin() : keys;
+        keys = begun;
+        return begun;
+    }
+
+    private IdempotencyKey key(String text) {
+        return new IdempotencyKey(
+                context.sessionLocks.database, context.identity.sessionRole(), text);
+    }
+
+    @Nullable TransactionKeys keys() {
+        return keys;
+    }
+
+    String lastKey() {
+        return lastKey;
+    }
+
+    void forgetKeys() {
+        keys = null;
+        lastKey = "";
+        isKeySetAlone = false;
+    }
+
+    /// See [IdempotencyKeys#outcome].
+    @Nullable TransactionStatus outcome(String text, long since) {
+        var status = transactions.idempotencyKeys().outcome(key(text), since);
+        noteReady();
+        noteAnswered();
+        return status;
+    }
+
+    /// See [TransactionKeys#explain].
+    SqlException explain(SqlException error) {
+        boolean isExplained = context.block.state() == TransactionBlock.State.FAILED;
+        return keys == null || isExplained ? error : keys.explain(error);
+    }
+
+    /// Throws if the transaction's idempotency keys forbid its commit.
+    void checkKeys() {
+        if (keys == null) {
+            return;
+        }
+        if (isKeySetAlone && context.isAlone() && !context.block.hasWritten()) {
+            throw new SqlException(
+                            SqlState.NO_ACTIVE_SQL_TRANSACTION,
+                            "ha.idempotency_key can only be set in the transaction that it names")
+                    .withHint("Use SET LOCAL after BEGIN.");
+        }
+        keys.checkCommit(answeredAt);
     }
 
     /// @param asyncAuthor null for a synchronous commit
     void commit(Transaction current, SessionAsyncCommits.@Nullable Author asyncAuthor) {
-        long timeout = settings.limits().commitTimeoutMillis();
-        if (attempt() == null && (asyncAuthor != null || async.isUsed())) {
+        long timeout = context.settings.limits().commitTimeoutMillis();
+        if (keys == null && (asyncAuthor != null || async.isUsed())) {
             transactions.commit(current, async, asyncAuthor, timeout);
         } else {
             try {
@@ -85,7 +162,7 @@ final class SessionCommits {
                 transactions.rollback(current);
                 throw e;
             }
-            transactions.commit(current, attempt(), timeout);
+            transactions.commit(current, keys, timeout);
         }
         committedLsn = transactions.store().lsn();
         isLsnPending = async.isInFlight();

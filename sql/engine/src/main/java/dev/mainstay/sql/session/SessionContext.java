@@ -159,7 +159,7 @@ public final class SessionContext {
 
         this.sessionLocks = node.transactions().newSession(processId, databaseOid);
         this.locks = new HeldAdvisoryLocks(this, sessionLocks);
-        this.commits = new SessionCommits(node.transactions(), settings, sessionLocks);
+        this.commits = new SessionCommits(this);
         this.block = new TransactionBlock(this);
         this.cancellation = new Cancellation(this::wake, client::hasUnreadInput, node.admission());
         this.admission = cancellation.admission;
@@ -391,15 +391,20 @@ public final class SessionContext {
             portals.endTransaction();
             TemporarySchema.runOnCommitActions(this);
             listening.write();
+            commits.checkKeys();
             if (hasWritten) {
                 admission.release();
                 waitEvent = WaitEvent.WAL_WRITE;
             }
             block.commit(asyncAuthor);
         } catch (RuntimeException | Error e) {
+            var explained = e instanceof SqlException error ? commits.explain(error) : null;
             portals.rollbackTo(portalsBefore);
             block.rollback();
             listening.rollback();
+            if (explained != null) {
+                throw explained;
+            }
             throw e;
         } finally {
             if (hasWritten) {

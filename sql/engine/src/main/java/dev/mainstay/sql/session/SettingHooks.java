@@ -2,7 +2,6 @@ package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.catalog.PgDatabase;
 import dev.mainstay.sql.error.SqlErrors;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.Cluster;
 import dev.mainstay.sql.setting.AsOfSetting;
 import dev.mainstay.sql.setting.LsnSetting;
@@ -10,6 +9,7 @@ import dev.mainstay.sql.setting.SessionSettings;
 import dev.mainstay.sql.setting.Setting;
 import dev.mainstay.sql.setting.SettingList;
 import dev.mainstay.sql.setting.SettingRules;
+import dev.mainstay.sql.txn.IdempotencyKey;
 import dev.mainstay.sql.type.ObjectNames;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -73,6 +73,7 @@ public final class SettingHooks implements SessionSettings.Session {
             case "archive_mode" -> onOff(!context.settings.get("ha.archive").isEmpty());
             case "max_connections" -> Integer.toString(context.node.limit());
             case "primary_conninfo" -> primary();
+            case IdempotencyKey.SETTING -> context.commits.lastKey();
             case "ha.last_commit_lsn" -> LsnSetting.show(context.commits.committedLsn());
             default ->
                     SettingRules.isOfNode(name, this::systemValues)
@@ -117,10 +118,7 @@ public final class SettingHooks implements SessionSettings.Session {
                 context.asOf.accept(value);
                 return value;
             }
-            case "ha.idempotency_key" -> {
-                setIdempotencyKey(value, isLocal);
-                return value;
-            }
+            case IdempotencyKey.SETTING -> context.commits.setKey(value, isLocal);
             case "role" -> {
                 context.identity.setRole(value);
                 return value;
@@ -138,21 +136,5 @@ public final class SettingHooks implements SessionSettings.Session {
             }
         }
         return null;
-    }
-
-    private void setIdempotencyKey(String key, boolean isLocal) {
-        if (!isLocal && !key.isEmpty()) {
-            throw SqlErrors.invalidParameter("ha.idempotency_key names one transaction only")
-                    .withHint("Use SET LOCAL after BEGIN.");
-        }
-        // Outside a block the key is ignored, since it would cover only the SET.
-        if (context.commits.setIdempotencyKey(context.block.isOpen() ? key : "")) {
-            context.warn(
-                    SqlState.WARNING,
-                    "the transaction \""
-                            + key
-                            + "\" was committed before: this one will change"
-                            + " nothing");
-        }
     }
 }

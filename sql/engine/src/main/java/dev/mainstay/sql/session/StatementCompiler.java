@@ -305,9 +305,9 @@ public final class StatementCompiler {
             return false;
         }
         modes.keepSnapshot();
-        var attempt = context.commits.attempt();
-        if (attempt != null) {
-            context.transaction().locks().expectCommitUnder(attempt.id());
+        var keys = context.commits.keys();
+        if (keys != null) {
+            keys.beginStatement(context.transaction());
         }
         return !context.renewView() || prepared.isValidIn(context.view());
     }

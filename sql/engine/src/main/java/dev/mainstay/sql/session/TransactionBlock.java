@@ -266,7 +266,7 @@ public final class TransactionBlock {
     /// @param asyncAuthor null for a synchronous commit
     void commit(SessionAsyncCommits.@Nullable Author asyncAuthor) {
         timeout.stopForCommit();
-        var current = context.commits.attempt() == null ? transaction : transaction();
+        var current = context.commits.keys() == null ? transaction : transaction();
         try {
             if (current != null) {
                 context.failover.attachReceipt(current);
@@ -297,7 +297,7 @@ public final class TransactionBlock {
 
     private void forget() {
         timeout.stop();
-        context.commits.forgetAttempt();
+        context.commits.forgetKeys();
         context.failover.endTransaction();
         transaction = null;
         savepoints.clear();

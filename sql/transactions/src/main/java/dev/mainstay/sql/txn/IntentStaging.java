@@ -159,6 +159,7 @@ final class IntentStaging {
         return switch (key.bytes()[1]) {
             case CatalogPrefix.EPOCH, CatalogPrefix.NOTIFICATIONS, CatalogPrefix.RECEIPT -> true;
             case CatalogPrefix.CHANGE_LOG,
+                    CatalogPrefix.IDEMPOTENCY_KEY,
                     CatalogPrefix.COMMIT_SIZE,
                     CatalogPrefix.RUNNING_TRANSACTION ->
                     true;

@@ -1,7 +1,6 @@
 package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.txn.store.TransactionStatus;
-import dev.mainstay.statemachine.command.TxnId;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -17,34 +16,13 @@ final class LocalTransactionIds {
     private final Set<Long> open = ConcurrentHashMap.newKeySet();
 
     /// Guarded by itself. `IN_PROGRESS` means that the commit was sent and no reply has come.
-    private final Map<Long, TransactionStatus> ended = recent();
-
-    /// The log ids of transactions with idempotency keys, by transaction id. Guarded by itself.
-    private final Map<Long, TxnId> keyed = recent();
-
-    private static <V> Map<Long, V> recent() {
-        return new LinkedHashMap<>() {
-            @Override
-            protected boolean removeEldestEntry(Map.Entry<Long, V> eldest) {
-                return size() > KEPT;
-            }
-        };
-    }
-
-    /// Records that the log will know a transaction under another id.
-    void proposeAs(long number, TxnId id) {
-        if (number != 0) {
-            synchronized (keyed) {
-                keyed.put(number, id);
-            }
-        }
-    }
-
-    TxnId idInLog(long number) {
-        synchronized (keyed) {
-            return keyed.getOrDefault(number, new TxnId(0, number));
-        }
-    }
+    private final Map<Long, TransactionStatus> ended =
+            new LinkedHashMap<>() {
+                @Override
+                protected boolean removeEldestEntry(Map.Entry<Long, TransactionStatus> eldest) {
+                    return size() > KEPT;
+                }
+            };
 
     void begin(long id) {
         open.add(id);

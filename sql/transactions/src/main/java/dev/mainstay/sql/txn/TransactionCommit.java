@@ -4,7 +4,6 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.owner.Annulment;
 import dev.mainstay.sql.txn.owner.LockLoss;
-import dev.mainstay.sql.txn.owner.SessionLocks;
 import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.sql.txn.store.ReplicatedStore.CommitResult;
 import dev.mainstay.sql.txn.store.ReplicatedStore.Effects;
@@ -25,26 +24,30 @@ final class TransactionCommit {
 
     private final ReplicatedStore store;
     private final LocalTransactionIds ids;
-    private final IdempotentAttempts attempts;
+    private final DatabaseWideKeys attempts;
     private final Transaction transaction;
-    private @Nullable IdempotentAttempt attempt;
+    private final @Nullable TransactionKeys keys;
+
+    /// Null unless the commit goes into the log under the id of an idempotency key.
+    private DatabaseWideKeys.@Nullable Attempt attempt;
 
     /// Whether the client has chosen not to wait for a majority.
     private final boolean isAsync;
 
-    /// @param attempt null unless the client has given the transaction an idempotency key
+    /// @param keys null unless the client has given the transaction an idempotency key
     TransactionCommit(
             ReplicatedStore store,
             LocalTransactionIds ids,
-            IdempotentAttempts attempts,
+            DatabaseWideKeys attempts,
             Transaction transaction,
-            @Nullable IdempotentAttempt attempt,
+            @Nullable TransactionKeys keys,
             boolean isAsync) {
         this.store = store;
         this.ids = ids;
         this.attempts = attempts;
         this.transaction = transaction;
-        this.attempt = attempt;
+        this.keys = keys;
+        attempt = keys == null ? null : keys.databaseWide;
         this.isAsync = isAsync;
     }
 
@@ -57,8 +60,9 @@ final class TransactionCommit {
         boolean isCommitted = false;
         try {
             var effects = transaction.effects();
-            if (effects != null || (attempt != null && attempt.isRecordedWithoutChanges())) {
-                propose(effects == null ? new Effects(0, List.of(), List.of()) : effects, log);
+            if (effects != null || (keys != null && keys.isRecordedWithoutChanges())) {
+                var own = effects == null ? new Effects(0, List.of(), List.of()) : effects;
+                propose(keys == null ? own : keys.addTo(own), log);
             } else {
                 transaction.locks.checkAtEnd();
                 transaction.session.checkKept();
@@ -145,13 +149,12 @@ final class TransactionCommit {
         var staging = new IntentStaging(store);
         try {
             // A long validation comes first, because the leader discards intents that do not grow.
-            var rest = isValid(validation) ? staging.stage(effects) : null;
+            var rest = validation.advance() ? staging.stage(effects) : null;
             if (rest == null) {
                 throw conflict();
             }
             return proposeInAnyTerm(rest, validation, log);
         } finally {
-            // Even success may be that of another attempt with the same idempotency key.
             staging.discard();
         }
     }
@@ -159,7 +162,7 @@ final class TransactionCommit {
     private boolean proposeInAnyTerm(
             Effects effects, RangeValidation validation, Function<Effects, CommitResult> log) {
         for (int i = 1; ; i++) {
-            if (!isValid(validation)) {
+            if (!validation.advance()) {
                 throw conflict();
             }
             var id = id();
@@ -177,12 +180,6 @@ final class TransactionCommit {
                 throw LockLoss.error();
             }
         }
-    }
-
-    /// The ranges do not matter once another attempt with the same idempotency key has committed.
-    private boolean isValid(RangeValidation validation) {
-        return validation.advance()
-                || (attempt != null && store.status(attempt.id()) == TransactionStatus.COMMITTED);
     }
 
     /// Takes a new id after the log has refused the commit, as when another node leads; the log
@@ -207,20 +204,20 @@ final class TransactionCommit {
     }
 
     private SqlException failed(SqlException error) {
-        boolean isUnknown = error.state() == SqlState.TRANSACTION_RESOLUTION_UNKNOWN;
-        ids.end(
-                transaction.number.known(),
-                isUnknown ? TransactionStatus.IN_PROGRESS : TransactionStatus.ABORTED);
-        if (!isUnknown) {
-            return error;
+        if (error.state() != SqlState.TRANSACTION_RESOLUTION_UNKNOWN) {
+            ids.end(transaction.number.known(), TransactionStatus.ABORTED);
+            return keys == null ? error : keys.explain(error);
+        }
+        if (attempt == null) {
+            ids.end(transaction.number.known(), TransactionStatus.IN_PROGRESS);
         }
         keepLocksUntilDecided();
-        return attempt == null
+        return keys == null
                 ? error
-                : error.withHint(
-                        "SELECT ha.outcome('%s') tells."
-                                .formatted(
-                                        SessionLocks.unscoped(attempt.key()).replace("'", "''")));
+                : error.withDetail(
+                                "The transaction with this idempotency key may have been"
+                                        + " committed.")
+                        .withHint(keys.question() + " tells.");
     }
 
     /// Keeps the locks until the commit is annulled or known to be applied, since it may still take

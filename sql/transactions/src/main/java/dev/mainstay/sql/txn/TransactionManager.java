@@ -15,6 +15,7 @@ import dev.mainstay.sql.txn.store.SessionAsyncCommits;
 import dev.mainstay.sql.txn.store.TransactionStatus;
 import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.command.Command.Write;
+import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.mvcc.VersionRecords;
@@ -43,7 +44,7 @@ public final class TransactionManager {
     private final long heapLimit;
     private final LeaderLocks locks;
     private final LocalLockOwners owners;
-    private final IdempotentAttempts attempts;
+    private final IdempotencyKeys keys;
     private final CommitReceipts receipts;
     private final LeaderSnapshots leaderSnapshots;
 
@@ -79,7 +80,7 @@ public final class TransactionManager {
                 new LocalLockOwners(store, row -> RowMoves.locate(store, row), temp, heapLimit / 4);
         locks = owners.locks();
         moves = new MoveCleanup(store, MOVES_PAUSE_NANOS);
-        attempts = new IdempotentAttempts(store);
+        keys = new IdempotencyKeys(store);
         receipts = new CommitReceipts(store);
         leaderSnapshots = new LeaderSnapshots(store);
         asyncCommits = new AsyncCommits(store, ids);
@@ -153,9 +154,9 @@ public final class TransactionManager {
             }
             boolean hasMoreMoves = moves.deleteBatch(transaction);
             internal.commit();
-            attempts.forgetOld();
+            boolean hasMoreKeys = keys.forgetOld();
             receipts.forgetOld(store.clusterMicros());
-            return DeadRanges.deleteBatch(store) || hasMoreMoves;
+            return DeadRanges.deleteBatch(store) || hasMoreMoves || hasMoreKeys;
         }
     }
 
@@ -165,22 +166,8 @@ public final class TransactionManager {
         moves.setOldestStatement(ageNanos);
     }
 
-    /// Begins an attempt of a transaction that the client may have sent before under the same
-    /// idempotency key.
-    public IdempotentAttempt attempt(String key) {
-        return attempts.next(key);
-    }
-
-    /// Returns the attempt for a key that no transaction has had. Unlike [#attempt], it asks no
-    /// other node, and it cannot commit if [#outcome] has come first.
-    public IdempotentAttempt firstAttempt(String key) {
-        return IdempotentAttempts.first(key);
-    }
-
-    /// Returns the outcome of the attempts made so far under an idempotency key, or null if the log
-    /// has forgotten it. `aborted` is final: an attempt that is still open can no longer commit.
-    public @Nullable TransactionStatus outcome(String key) {
-        return attempts.outcome(key);
+    public IdempotencyKeys idempotencyKeys() {
+        return keys;
     }
 
     /// Commits an internal transaction (see [InternalCommits]), and returns when a majority has it
@@ -195,33 +182,16 @@ public final class TransactionManager {
 
     /// Commits a client's transaction. An unknown outcome is error 08007.
     ///
-    /// @param attempt from [#attempt], if the client gave the transaction an idempotency key
+    /// @param ownKeys null unless the client gave the transaction an idempotency key
     /// @param timeoutMillis see [ReplicatedStore.Effects]
     public void commit(
-            Transaction transaction, @Nullable IdempotentAttempt attempt, long timeoutMillis) {
+            Transaction transaction, @Nullable TransactionKeys ownKeys, long timeoutMillis) {
         finish(
                 transaction,
-                attempt,
+                ownKeys,
                 /* isAsync= */ false,
-                effects ->
-                        propose(
-                                transaction,
-                                attempt,
-                                guarded(transaction, effects, timeoutMillis)));
-    }
-
-    private ReplicatedStore.CommitResult propose(
-            Transaction transaction,
-            @Nullable IdempotentAttempt attempt,
-            ReplicatedStore.Effects effects) {
-        if (attempt == null) {
-            return earlyRelease.commit(transaction, effects);
-        }
-        if (attempt.isCommitted()) {
-            return ReplicatedStore.CommitResult.COMMITTED;
-        }
-        ids.proposeAs(transaction.number.known(), effects.id());
-        return attempts.commit(attempt.key(), effects);
+                timeoutMillis,
+                effects -> earlyRelease.commit(transaction, effects));
     }
 
     /// Commits a client's transaction in a session that uses asynchronous commit. If `author` is
@@ -235,20 +205,24 @@ public final class TransactionManager {
                 transaction,
                 null,
                 author != null,
-                effects ->
-                        asyncCommits.commit(
-                                transaction,
-                                guarded(transaction, effects, timeoutMillis),
-                                session,
-                                author));
+                timeoutMillis,
+                effects -> asyncCommits.commit(transaction, effects, session, author));
     }
 
     private void finish(
             Transaction transaction,
-            @Nullable IdempotentAttempt attempt,
+            @Nullable TransactionKeys ownKeys,
             boolean isAsync,
+            long timeoutMillis,
             Function<ReplicatedStore.Effects, ReplicatedStore.CommitResult> log) {
-        new TransactionCommit(store, ids, attempts, transaction, attempt, isAsync).run(log);
+        var attempt = ownKeys == null ? null : ownKeys.databaseWide;
+        new TransactionCommit(store, ids, keys.databaseWide, transaction, ownKeys, isAsync)
+                .run(effects -> {
+                    var guarded = guarded(transaction, effects, timeoutMillis);
+                    return attempt == null
+                            ? log.apply(guarded)
+                            : keys.databaseWide.commit(attempt.key(), guarded);
+                });
     }
 
     /// Ends a transaction without committing it. Never fails.
@@ -316,7 +290,7 @@ public final class TransactionManager {
     public @Nullable TransactionStatus status(long id) {
         var own = ids.status(id);
         store.open(Recency.STRICT).close();
-        var decided = store.status(ids.idInLog(id));
+        var decided = store.status(new TxnId(0, id));
         return decided == null ? own : decided;
     }
 

@@ -13,8 +13,9 @@
 ///   [ReadRanges], [BufferedEffects], [BeforeImages], [ReusedKeys], [MoveCleanup].
 /// - Which locks a transaction takes: [KeyLocks], [WriterLocks], [TablesInUse], [SlotLock],
 ///   [LoadLocks], [TablesRead].
-/// - Committing: [TransactionCommit], [RangeValidation], [IntentStaging], [IdempotentAttempts],
-///   [IdempotentAttempt], [AsyncCommits], [AsyncCommitWindow], [EarlyLockRelease], [Predecessors].
+/// - Committing: [TransactionCommit], [RangeValidation], [IntentStaging], [IdempotencyKey],
+///   [IdempotencyKeys], [TransactionKeys], [DatabaseWideKeys], [OutcomeSweep], [AsyncCommits],
+///   [AsyncCommitWindow], [EarlyLockRelease], [Predecessors].
 /// - Ids: [TransactionId], [LocalTransactionIds].
 ///
 /// `DESIGN.md` in this folder has the invariants, and the reasons for them.

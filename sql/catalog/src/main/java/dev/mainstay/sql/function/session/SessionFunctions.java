@@ -63,8 +63,6 @@ public final class SessionFunctions {
                         "pg_current_xact_id_if_assigned",
                         call -> transaction(call).hasId() ? transaction(call).shownId() : null)
                 .zero("pg_current_snapshot", call -> snapshot(transaction(call)))
-                .one("pg_xact_status", (call, id) -> backend(call).transactionStatus(int8(id)))
-                .one("ha_outcome", (call, key) -> backend(call).outcome(of(key).toString()))
                 .zero("pg_postmaster_start_time", call -> backends(call).startMicros())
                 .zero("pg_conf_load_time", call -> backends(call).startMicros())
                 .one("pg_cancel_backend", SessionFunctions::cancel)
@@ -75,6 +73,7 @@ public final class SessionFunctions {
                 .one("show_config_by_name", (call, name) -> setting(call, of(name).toString()))
                 .two("show_config_by_name_missing_ok", SessionFunctions::setting)
                 .many("set_config_by_name", SessionFunctions::set);
+        registerOutcomes(builtins);
         for (boolean isServer : new boolean[] {false, true}) {
             var name = isServer ? "inet_server_" : "inet_client_";
             builtins.zero(name + "addr", call -> host(call, isServer))
@@ -86,6 +85,18 @@ public final class SessionFunctions {
                             });
         }
         registerChannels(builtins);
+    }
+
+    private static void registerOutcomes(Builtins builtins) {
+        builtins.one("pg_xact_status", (call, id) -> backend(call).transactionStatus(int8(id)))
+                // NULL, because the SDK of release 0.5 would take "unknown" for a rollback.
+                .one("ha_outcome", (call, key) -> backend(call).outcome(of(key).toString(), 0))
+                .two(
+                        "ha_outcome_since",
+                        (call, key, since) ->
+                                Objects.requireNonNullElse(
+                                        backend(call).outcome(of(key).toString(), int8(since)),
+                                        "unknown"));
     }
 
     private static @Nullable Object host(CallSite call, boolean isServer) {

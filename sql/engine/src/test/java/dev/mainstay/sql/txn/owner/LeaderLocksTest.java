@@ -448,16 +448,15 @@ class LeaderLocksTest {
 
     @Test
     void whoIsGivenUp_cannotCommit_underAKeyEither() {
-        var attempt = follower.attempt("order 1");
+        var attempt = new TxnId(1, 1);
         var place = leader.locks().openForeign(0, 1);
         var locker = follower.begin(Isolation.READ_COMMITTED, false, 0);
         place.guard(locker.id());
-        place.commitUnder(attempt.id());
+        place.commitUnder(attempt);
 
         leader.locks().revoke(null, List.of(place), Deadline.now());
 
-        assertThat(first.status(attempt.id())).isEqualTo(TransactionStatus.ABORTED);
-        assertThat(follower.attempt("order 1").id()).isNotEqualTo(attempt.id());
+        assertThat(first.status(attempt)).isEqualTo(TransactionStatus.ABORTED);
     }
 
     @Test

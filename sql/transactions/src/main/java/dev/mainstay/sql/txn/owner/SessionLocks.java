@@ -118,17 +118,6 @@ public final class SessionLocks {
         tables.release();
     }
 
-    /// Returns an idempotency key as the log knows it, so that databases do not share keys.
-    public String scoped(String key) {
-        return database == DatabaseKeys.FIRST ? key : key + '\0' + database;
-    }
-
-    /// Returns the key that the client has given for a result of [#scoped].
-    public static String unscoped(String key) {
-        int end = key.lastIndexOf('\0');
-        return end < 0 ? key : key.substring(0, end);
-    }
-
     public int processId() {
         return processId;
     }
