@@ -137,7 +137,7 @@ class RowSecurityTest {
     void theLastPolicies_guardADroppedTable() {
         run(
                 "insert into t values (4, 1), (5, 2); alter table t owner to ann, force row level"
-                    + " security");
+                        + " security");
         run("create policy p on t using (tenant = 2)");
         run("drop table t");
 
@@ -190,6 +190,24 @@ class RowSecurityTest {
         run("create policy p on t using (k = 1 or (tenant = 5 and shown)); set role ann");
 
         assertThat(ask("select k from t where 4 / (k - 5) < 0")).isEqualTo("1");
+    }
+
+    @Test
+    void aVirtualColumn_isNotComputedForRowsThatABarrierViewHides() {
+        run(
+                """
+                create table cards (tenant int, pin text, n int generated always as (pin::int) virtual);
+                insert into cards values (1, '12'), (2, 'hidden');
+                create view pins with (security_barrier) as select n from cards where tenant = 1\
+                """);
+
+        assertThat(ask("select * from pins where n > 0")).isEqualTo("12");
+        assertThat(
+                        ask(
+                                "merge into pins using (values (12)) v on n > column1 when matched"
+                                    + " then delete"))
+                .isEqualTo("MERGE 0");
+        assertThat(ask("delete from pins where n > 0")).isEqualTo("DELETE 1");
     }
 
     /// Returns the estimated and the counted rows of a plan, and what the scans have fetched.

@@ -81,16 +81,30 @@ public final class SecurityBarriers {
     /// Combines a view's conditions with an outer condition into a list that is safe in any order
     /// of evaluation. A CASE guards whatever could leak; leakproof conditions also stay separate,
     /// so that indexes can use them.
+    ///
+    /// @param isComputed tests whether a column stands for an expression, which may not be
+    ///   leakproof
     public static List<Expr> addBehindBarrier(
-            List<Expr> ofView, Expr condition, CatalogView catalog) {
+            List<Expr> ofView,
+            Expr condition,
+            Predicate<Expr.Var> isComputed,
+            CatalogView catalog) {
+        Predicate<Expr> isSafe =
+                part ->
+                        isLeakproof(part, catalog)
+                                && !ExprTree.contains(
+                                        part,
+                                        node ->
+                                                node instanceof Expr.Var column
+                                                        && isComputed.test(column));
         var all = new ArrayList<>(ofView);
-        if (ofView.isEmpty() || isLeakproof(condition, catalog)) {
+        if (ofView.isEmpty() || isSafe.test(condition)) {
             all.add(condition);
             return all;
         }
-        all.removeIf(part -> !isLeakproof(part, catalog));
+        all.removeIf(isSafe.negate());
         if (condition instanceof Expr.Bool(var kind, var parts, _) && kind == Expr.BoolKind.AND) {
-            parts.stream().filter(part -> isLeakproof(part, catalog)).forEach(all::add);
+            parts.stream().filter(isSafe).forEach(all::add);
         }
         var shown =
                 ofView.size() == 1

@@ -125,11 +125,7 @@ final class MergeAnalyzer {
         var shown =
                 UpdatableViews.open(scope.analysis, view.relation(), Command.MERGE, table.entry())
                         .conditions();
-        var all =
-                condition == null
-                        ? shown
-                        : UpdatableViews.and(
-                                shown, view.isBarrier(), condition, scope.analysis.catalog);
+        var all = condition == null ? shown : UpdatableViews.and(scope, table, shown, condition);
         return all.size() == 1 ? all.getFirst() : new Expr.Bool(Expr.BoolKind.AND, all, 0);
     }
 

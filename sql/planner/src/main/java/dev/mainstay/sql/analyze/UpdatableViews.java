@@ -15,14 +15,17 @@ import dev.mainstay.sql.query.Query.InnerView;
 import dev.mainstay.sql.query.Query.ViewCheck;
 import dev.mainstay.sql.query.QueryTree;
 import dev.mainstay.sql.query.RangeEntry;
+import dev.mainstay.sql.query.VirtualColumns;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Resolves an automatically updatable view to its base table, so that a write to the view becomes
@@ -144,6 +147,7 @@ final class UpdatableViews {
                                 below.conditions(),
                                 below.isBarrier(),
                                 replace(query.where, source, 0, below.columns()),
+                                column -> VirtualColumns.isIn(below.base(), column),
                                 analysis.catalog);
         boolean isBarrier = below.isBarrier() || view.isOn(SecurityBarriers.OPTION);
         var inner = new ArrayList<>(below.innerViews());
@@ -227,11 +231,29 @@ final class UpdatableViews {
         ExprTree.each(expression, child -> markSubqueries(child, view));
     }
 
-    /// Adds a condition to the conditions of a view, behind its security barrier if it has one.
+    /// Adds a statement's condition to the conditions of the view that the statement writes.
     static List<Expr> and(
-            List<Expr> ofView, boolean isBarrier, Expr condition, CatalogView catalog) {
+            QueryScope scope, TargetTables.WriteTarget target, List<Expr> ofView, Expr condition) {
+        Predicate<Expr.Var> isComputed =
+                column ->
+                        column.entry() == target.entry()
+                                ? VirtualColumns.isIn(target.relation(), column)
+                                : column.levelsUp() == 0
+                                        && scope.query.range.get(column.entry() - 1)
+                                                instanceof RangeEntry.Join;
+        boolean isBarrier = Objects.requireNonNull(target.view()).isBarrier();
+        return and(ofView, isBarrier, condition, isComputed, scope.analysis.catalog);
+    }
+
+    /// Adds a condition to the conditions of a view, behind its security barrier if it has one.
+    private static List<Expr> and(
+            List<Expr> ofView,
+            boolean isBarrier,
+            Expr condition,
+            Predicate<Expr.Var> isComputed,
+            CatalogView catalog) {
         if (isBarrier) {
-            return SecurityBarriers.addBehindBarrier(ofView, condition, catalog);
+            return SecurityBarriers.addBehindBarrier(ofView, condition, isComputed, catalog);
         }
         var all = new ArrayList<>(ofView);
         all.add(condition);

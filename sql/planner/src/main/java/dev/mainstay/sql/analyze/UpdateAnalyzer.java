@@ -61,11 +61,7 @@ final class UpdateAnalyzer {
         var all =
                 condition == null
                         ? view.conditions()
-                        : UpdatableViews.and(
-                                view.conditions(),
-                                view.isBarrier(),
-                                condition,
-                                scope.analysis.catalog);
+                        : UpdatableViews.and(scope, table, view.conditions(), condition);
         return all.size() == 1 ? all.getFirst() : new Expr.Bool(Expr.BoolKind.AND, all, 0);
     }
 

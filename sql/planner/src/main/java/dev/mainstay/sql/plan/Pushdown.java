@@ -1,5 +1,6 @@
 package dev.mainstay.sql.plan;
 
+import dev.mainstay.sql.access.SecurityBarriers;
 import dev.mainstay.sql.function.CollatedOperators;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
@@ -31,17 +32,27 @@ final class Pushdown {
         this.results = results;
     }
 
-    void take(List<PushedCondition> conditions) {
+    /// Accepts what it can of the conditions that are offered to a level.
+    void take(QueryLevel level) {
         if (query.limit != null || query.offset != null || query.groupingSets.size() > 1) {
 
             return;
         }
-        for (var condition : conditions) {
-            if (canTake(condition) && condition.growth(results) <= Expansion.GROWTH_MAX) {
+        for (var condition : level.pushed) {
+            if (canTake(condition)
+                    && condition.growth(results) <= Expansion.GROWTH_MAX
+                    && !mayLeak(condition, level)) {
                 condition.isTaken = true;
                 (GroupingPlanner.isNeeded(query) ? having : where).add(condition.over(results));
             }
         }
+    }
+
+    /// A condition on a computed column would compute that column for rows that the view hides.
+    private boolean mayLeak(PushedCondition condition, QueryLevel level) {
+        return level.isBehindBarrier
+                && !SecurityBarriers.isLeakproof(
+                        level.expanded(condition.over(results)), level.planning.context.catalog());
     }
 
     private boolean splitsGroups(Expr condition, List<Query.GroupClause> keys) {

@@ -46,6 +46,9 @@ final class QueryLevel {
     /// Conditions on the result that the enclosing level offers to this one.
     List<PushedCondition> pushed = List.of();
 
+    /// Whether some of `pushed` may come from outside a `security_barrier` view.
+    boolean isBehindBarrier;
+
     /// The positions of the result columns that the enclosing level needs, or null for all.
     @Nullable Set<Integer> wanted;
 
@@ -111,6 +114,7 @@ final class QueryLevel {
         Interrupts.check();
         this.planning = planning;
         this.parent = parent;
+        isBehindBarrier = parent != null && parent.isBehindBarrier && !parent.pushed.isEmpty();
         this.scope = new NameScope(this, query, around, 0);
         add(scope);
     }

@@ -158,7 +158,7 @@ final class QueryPlanner {
 
     private List<PlanDraft> above(FromPlanner source, List<Expr> targets) {
         var pushdown = new Pushdown(query, targets, results(targets));
-        pushdown.take(level.pushed);
+        pushdown.take(level);
         pushdown.having.addAll(
                 Simplifier.conjuncts(source.preparer.forOutput().optional(query.having)));
         pushdown.moveDown();

@@ -112,6 +112,7 @@ final class ScanPlanner {
             List<PushedCondition> pushed) {
         var inner = new QueryLevel(level.planning, level, source.query(), scope(entry));
         inner.pushed = pushed;
+        inner.isBehindBarrier |= level.isBarrier(entry);
         inner.wanted = positions(columns);
         if (source.isLateral() && TableReferences.of(source.query(), scope(entry)).isVolatile()) {
             // A volatile subquery runs again for each outer row, even if only an unused column
