@@ -59,6 +59,10 @@ class RepeatedReadsTest {
                     table t | alter table t rename to u; alter table spare rename to t | t
                     table t | alter table t drop a cascade, add a int                  | t
                     table t | alter table t rename b to c; truncate t                  | t
+                    table t | alter table t drop b                                     | t
+                    table t | alter table t add c int default 7                        | t
+                    table t | alter table t rename b to c                              | t
+                    table p | alter table p add c int                                  | p1
                     table t | alter table t enable row level security                  | t
                     table v | create or replace view v as select b a from t            | v
                     table p | drop table p1                                            | p
@@ -79,7 +83,7 @@ class RepeatedReadsTest {
             textBlock =
                     """
                     t | truncate t
-                    t | alter table t drop b, add c int
+                    t | alter table t alter b set default 1
                     t | alter table t alter b type bigint
                     t | create index on t (a)
                     v | truncate t
@@ -148,7 +152,8 @@ class RepeatedReadsTest {
                     p | truncate p1                                   | ! 40001
                     p | drop table p1                                 | ! 40001
                     t | delete from t where a = 1                     | 2
-                    t | create index on t (a); alter table t add c int | 3
+                    t | alter table t add c int                       | ! 40001
+                    t | create index on t (a)                         | 3
                     t | truncate p                                    | 3
                     """)
     void readCommitted_doesNotSeeWhatItsLockShouldHaveKeptOut(

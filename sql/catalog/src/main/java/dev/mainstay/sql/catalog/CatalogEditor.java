@@ -1,5 +1,6 @@
 package dev.mainstay.sql.catalog;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.txn.ChangeRecord;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.TransactionManager;
@@ -65,10 +66,15 @@ public final class CatalogEditor {
         view = view().withSearchPath(searchPath, creation);
     }
 
-    /// Allocates an unused oid.
+    /// Allocates an unused oid. No oid is given out twice, because the rows of a dropped table stay
+    /// under its oid for as long as history, a snapshot or a slot needs them.
     public int newOid() {
-        return (int)
-                (CatalogKeys.FIRST_OID - 1 + transactions.allocate(CatalogKeys.OIDS.bytes(), 1));
+        long oid = CatalogKeys.FIRST_OID - 1 + transactions.allocate(CatalogKeys.OIDS.bytes(), 1);
+        if (oid >= PredefinedCollations.FIRST_LOCALE_OID) {
+            throw SqlErrors.limitExceeded("the cluster has used all its object identifiers")
+                    .withHint("Move the data into a new cluster with pg_dump or mainstay move-in.");
+        }
+        return (int) oid;
     }
 
     /// Returns the catalog as the statement found it.

@@ -11,15 +11,16 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Fails a statement of a fixed snapshot that would get other rows from a table or view than the
 /// transaction has got before. One instance per transaction; not thread-safe.
 ///
 /// In PostgreSQL, the ACCESS SHARE lock of the first read keeps such DDL out, even on a standby.
-/// Here a transaction may have lost that lock, or never have taken it. Most DDL does no harm then,
+/// Here a transaction may have lost that lock, or never have taken it. Much DDL does no harm then,
 /// because [NewestCatalog] keeps the snapshot's rows. But a table that another has replaced by a
-/// rename would be empty, and a dropped partition would be missing.
+/// rename would be empty, a dropped partition would be missing, and `*` would mean other columns.
 ///
 /// READ COMMITTED expects other rows in each statement. It is checked only after a LOCK TABLE on a
 /// standby, which cannot keep DDL out as the user has asked.
@@ -162,11 +163,12 @@ public final class RepeatedReads {
     }
 
     private static boolean hasSameRows(Relation old, Relation newest) {
-        for (var column : old.columns()) {
-            var namesake = column.isDropped() ? null : newest.column(column.name());
-            if (namesake != null && !hasSameValues(column, namesake)) {
-                return false;
-            }
+        var before = old.columns().stream().filter(column -> !column.isDropped()).toList();
+        var after = newest.columns().stream().filter(column -> !column.isDropped()).toList();
+        if (before.size() != after.size()
+                || !IntStream.range(0, before.size())
+                        .allMatch(i -> hasSameValues(before.get(i), after.get(i)))) {
+            return false;
         }
         boolean isView = old.kind() == RelationKind.VIEW;
         // The owner and a view's options decide whose policies apply.
@@ -180,6 +182,7 @@ public final class RepeatedReads {
 
     private static boolean hasSameValues(Column old, Column newest) {
         return old.number() == newest.number()
+                && old.name().equals(newest.name())
                 && old.type() == newest.type()
                 && old.collation() == newest.collation()
                 && (!old.isVirtual()
