@@ -14,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Parses a configuration file and the files that it includes. Each of them passes through
@@ -23,16 +22,15 @@ import org.jspecify.annotations.Nullable;
 /// @param path the file whose `include` lines this object follows
 /// @param depth the number of includes that led to the file
 /// @param standard the library's includer, for URLs
-record ConfigFile(
-        Path path, int depth, Consumer<String> warnings, @Nullable ConfigIncluder standard)
+record ConfigFile(Path path, int depth, @Nullable ConfigIncluder standard)
         implements ConfigIncluder, ConfigIncluderFile {
 
     private static final int DEPTH_MAX = 50;
     private static final List<String> EXTENSIONS = List.of(".conf", ".json", ".properties");
 
     /// @throws ConfigException if a file is unreadable or malformed
-    static Config parse(Path file, Consumer<String> warnings) {
-        return parse(file, 0, warnings);
+    static Config parse(Path file) {
+        return parse(file, 0);
     }
 
     /// Reads a file as versions up to 0.3 did, or returns null if they refused it. They skipped
@@ -55,7 +53,7 @@ record ConfigFile(
         }
     }
 
-    private static Config parse(Path file, int depth, Consumer<String> warnings) {
+    private static Config parse(Path file, int depth) {
         if (depth > DEPTH_MAX) {
             throw new ConfigException.Generic(file + " includes itself");
         }
@@ -69,7 +67,7 @@ record ConfigFile(
                     ConfigSyntax.toHocon(TextFile.read(file)),
                     ConfigParseOptions.defaults()
                             .setOriginDescription(file.toString())
-                            .setIncluder(new ConfigFile(file, depth, warnings, null)));
+                            .setIncluder(new ConfigFile(file, depth, null)));
         } catch (IOException e) {
             throw new ConfigException.Generic("cannot read %s: %s".formatted(file, e), e);
         }
@@ -81,7 +79,7 @@ record ConfigFile(
 
     @Override
     public ConfigIncluder withFallback(ConfigIncluder fallback) {
-        return new ConfigFile(path, depth, warnings, fallback);
+        return new ConfigFile(path, depth, fallback);
     }
 
     @Override
@@ -101,8 +99,8 @@ record ConfigFile(
             return merge(context, name, List.of(""));
         }
         if (name.isFile() && context.parseOptions().getAllowMissing()) {
-            warnings.accept(
-                    "%s: HOCON skips %s, whose name does not end in .conf. To read it, write include '%2$s'"
+            throw new ConfigException.Generic(
+                    "%s: the name of %s does not end in .conf, so write include '%2$s'"
                             .formatted(path, name));
         }
         return merge(context, name, EXTENSIONS);
@@ -113,7 +111,7 @@ record ConfigFile(
         return extensions.stream()
                 .map(extension -> Path.of(name + extension))
                 .filter(file -> Files.isRegularFile(file) && Files.isReadable(file))
-                .map(file -> parse(file, depth + 1, warnings))
+                .map(file -> parse(file, depth + 1))
                 .reduce(Config::withFallback)
                 // The library knows whether the file was required.
                 .orElseGet(() -> ConfigFactory.parseFileAnySyntax(name, context.parseOptions()))

@@ -89,8 +89,8 @@ public final class ConfigLoader {
             // Without its quotes, `1GB` would be another number.
             checked.put(
                     key,
-                    written.isQuoted() && value instanceof Long
-                            ? value.toString()
+                    written.isQuoted() && setting.kind() instanceof SettingType.Bytes
+                            ? ConfigUnits.bytes((Long) value)
                             : written.text());
         }
         return checked;
@@ -99,11 +99,7 @@ public final class ConfigLoader {
     private static ConfigLoader read(Path file, Consumer<String> warnings) throws BadConfig {
         var folder = file.toAbsolutePath().normalize().resolveSibling("");
         try {
-            return read(
-                    ConfigFile.parse(file, warnings),
-                    ConfigFile.parsePlain(file),
-                    folder,
-                    warnings);
+            return read(ConfigFile.parse(file), ConfigFile.parsePlain(file), folder, warnings);
         } catch (ConfigException.IO e) {
             var why = cause(e);
             var named = why.startsWith(file.toString()) ? why : file + ": " + why;

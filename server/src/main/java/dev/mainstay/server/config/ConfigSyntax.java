@@ -52,6 +52,10 @@ final class ConfigSyntax {
                             + WrittenValue.ANY_QUOTE
                             + "|.*[:@=+?!*&^]).*");
 
+    /// The end of a line after `=`, if no value follows on a later line either.
+    private static final Pattern NO_VALUE =
+            Pattern.compile("(?:\\h*+(?:(?:#|//\\h)[^\\n]*+)?\\n)++\\h*+(?:[\\w.]+\\h*[={]|}|\\z)");
+
     private enum Position {
         NAME,
         VALUE_START,
@@ -69,8 +73,8 @@ final class ConfigSyntax {
     }
 
     static String toHocon(String text) {
-        var syntax = new ConfigSyntax(text);
-        while (syntax.at < text.length()) {
+        var syntax = new ConfigSyntax(text + "\n");
+        while (syntax.at < syntax.text.length()) {
             syntax.next();
         }
         return syntax.hocon.toString();
@@ -86,6 +90,12 @@ final class ConfigSyntax {
         }
         char sign = text.charAt(at++);
         hocon.append(sign);
+        if (sign == '=' && matcher(NO_VALUE, at).lookingAt()) {
+            // HOCON would take the next line for the value. No setting accepts an empty one.
+            hocon.append("\"\"");
+            position = Position.IN_VALUE;
+            return;
+        }
         if (sign == '{' || sign == '[') {
             brackets.push(sign);
         } else if (sign == '}' || sign == ']') {

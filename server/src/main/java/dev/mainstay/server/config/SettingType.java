@@ -27,10 +27,10 @@ sealed interface SettingType {
 
     record Whole(long min, long max) implements SettingType {}
 
-    /// Bytes, written as a number or with a unit: `1.5 MiB`, `1 GB`.
+    /// Bytes, written with a unit: `1.5 MiB`, `1 GB`.
     record Bytes(long min, long max) implements SettingType {}
 
-    /// A duration, written with a unit: `300ms`, `24h`; a bare number counts milliseconds.
+    /// A duration, written with a unit: `300ms`, `24h`.
     record Time(Duration min, Duration max) implements SettingType {}
 
     static Text flag() {
@@ -71,11 +71,19 @@ sealed interface SettingType {
             var value = flag == null ? text : flag.toString();
             return value.matches(pattern) ? value : null;
         }
+        if (!(this instanceof Whole) && lacksUnit(text)) {
+            return null;
+        }
         // HOCON takes Java's literals `7d`, `7f` and `NaN` for plain numbers.
         boolean isJava = !(this instanceof Time) && text.matches(".*([\\d.][dDfF]|NaN)\\s*");
         var hocon = isQuoted && isJava ? null : readNumber(text, false);
         var postgres = readNumber(text, true);
         return hocon == null || (isQuoted && postgres != null) ? postgres : hocon;
+    }
+
+    /// Returns whether the text is a bare number other than 0, whose unit would be a guess.
+    private static boolean lacksUnit(String text) {
+        return text.strip().matches("(?i)\\+?(?![0.]+$)(0x\\p{XDigit}+|[\\d.]+(e[-+]?\\d+)?)");
     }
 
     private @Nullable Object readNumber(String text, boolean asPostgres) {
@@ -112,7 +120,11 @@ sealed interface SettingType {
 
     /// Returns what a refusal says of the valid values.
     default String requirement() {
-        var noun = this instanceof Bytes ? "number of bytes" : type();
-        return "must be " + (this instanceof Text ? "" : "a " + noun + ", ") + range();
+        return switch (this) {
+            case Text _ -> "must be " + range();
+            case Whole _ -> "must be a number, " + range();
+            case Bytes _ -> "must be a size with a unit such as MiB, " + range();
+            case Time _ -> "must be a duration with a unit such as ms, s or h, " + range();
+        };
     }
 }

@@ -100,13 +100,13 @@ class ConfigLoaderTest {
     void aValueOutOfRange_namesKeyValueAndRange() {
         assertRefused("node.name = n1, ha.election_timeout = 10ms")
                 .hasMessageContaining("ha.election_timeout = \"10ms\"")
-                .hasMessageContaining("duration, 300ms to 50s");
+                .hasMessageContaining("s or h, 300ms to 50s");
         assertRefused("node.name = n1, kv.txn_ops = 0")
                 .hasMessageContaining("kv.txn_ops = 0")
                 .hasMessageContaining("number, 1 to 100000");
         assertRefused("node.name = n1, kv.request_bytes = 1 GB")
                 .hasMessageContaining("kv.request_bytes")
-                .hasMessageContaining("number of bytes, 1 KiB to 10 MiB");
+                .hasMessageContaining("MiB, 1 KiB to 10 MiB");
         assertRefused("node.name = \"n 1\"")
                 .hasMessageContaining("must be 1 to 64 letters, digits");
     }

@@ -97,13 +97,14 @@ class ConfigSpellingsTest {
         assertRefused("node.directory = ~/data", "~ is not expanded");
         assertRefused("node.directory = ''", "a folder");
         assertRefused("node.directory = $HOME/data", "$");
-        assertRefused("node.directory =\nlisten.sql_port = 1", "=");
-        assertRefused("node.directory =\nlisten.sql_port=1", "=");
+        assertRefused("node.directory =\nlisten.sql_port = 1", "node.directory = \"\"");
+        assertRefused("advertise.host = # none\n\nlisten.sql_port=1", ": 2): must be");
+        assertRefused("ha.election_timeout =", "ha.election_timeout = \"\"");
         assertRefused("node.directory = # none\nlisten.sql_port 1", "the value is missing");
         assertRefused("node.directory =\ninclude 'more.conf'", "the value is missing");
         assertRefused("node.directory data listen.sql_port 1", "runs into the next setting");
         assertRefused("log.kept_entries = '7d'", "must be a number");
-        assertRefused("disk.reserve = 'NaN'", "must be a number");
+        assertRefused("disk.reserve = 'NaN'", "must be a size");
         assertRefused("security.insecure = o", "true or false");
         assertRefused("memory.total = '4 GX'", "memory.total = '4 GX'");
         var latin = Files.writeString(folder.resolve("l"), "node.directory = é", ISO_8859_1);
@@ -112,11 +113,11 @@ class ConfigSpellingsTest {
 
     @Test
     void unitsAndBooleans_areSpelledAsInPostgres() throws Exception {
-        for (var time : List.of("2min", "'2min'", "'2 min'", "120000000us", "'120000'", "'2m'")) {
+        for (var time : List.of("2min", "'2min'", "'2 min'", "120000000us", "'2m'")) {
             assertThat(load("kv.request_timeout = " + time).limits().requestTimeout())
                     .isEqualTo(Duration.ofMinutes(2));
         }
-        for (var size : List.of("'1GB'", "'1024 MB'", "'1048576kB'", "'1 GiB'", "0x40000000")) {
+        for (var size : List.of("'1GB'", "'1024 MB'", "'1048576kB'", "'1 GiB'")) {
             assertThat(load("disk.reserve = " + size).raft().diskReserveBytes()).isEqualTo(1 << 30);
         }
         for (var yes : List.of("on", "'on'", "YES", "1", "t", "True")) {
@@ -125,6 +126,26 @@ class ConfigSpellingsTest {
         for (var no : List.of("off", "'false'", "no", "0")) {
             assertThat(load("security.tls.required = " + no).security().isTlsRequired()).isFalse();
         }
+    }
+
+    @Test
+    void aSizeOrDurationWithoutAUnit_isRefused() throws Exception {
+        for (var setting : NodeSettings.all().values()) {
+            if (setting.type().matches("bytes|duration")) {
+                for (var number :
+                        List.of(
+                                "1000",
+                                "86400",
+                                "'86400'",
+                                "2e6",
+                                "0x200000",
+                                "2000000000",
+                                "2000.5")) {
+                    assertRefused(setting.key() + " = " + number, "with a unit");
+                }
+            }
+        }
+        assertThat(load("disk.reserve = 0").raft().diskReserveBytes()).isZero();
     }
 
     @Test
@@ -156,7 +177,7 @@ class ConfigSpellingsTest {
                         "cluster.peers = [\n a//first\n \"b:1\", c # it's last\n]",
                         "cluster.peers = [a]\ncluster.peers += d",
                         "disk.reserve = 1 GB\nlog.kept_bytes = 1.5M\nha.history_retention = 2 days",
-                        "kv.request_timeout = 1500\nlog.kept_entries = 1e+3",
+                        "kv.request_timeout = 1500ms\nlog.kept_entries = 1e+3",
                         "include \"more\"\ninclude \"missing.conf\"",
                         "include required( \"more.conf\" )",
                         "include \"other\"",
@@ -184,11 +205,10 @@ class ConfigSpellingsTest {
     }
 
     @Test
-    void aFileThatHoconSkipped_staysSkipped_withAWarning() throws Exception {
+    void aFileThatHoconWouldSkip_isRefused() throws Exception {
         Files.writeString(folder.resolve("more.cfg"), "node.directory = /srv/data");
 
-        assertThat(load("include \"more.cfg\"").directory()).isEqualTo(folder.resolve("data"));
-        assertThat(warnings).singleElement().asString().contains("write include '");
+        assertRefused("include \"more.cfg\"", "write include '");
         assertDirectory("include_if_exists 'more.cfg'", "/srv/data");
     }
 
@@ -204,7 +224,7 @@ class ConfigSpellingsTest {
                         .resolveWith(environment, ConfigResolveOptions.noSystem());
 
         assertThat(ConfigLoader.check(given))
-                .isEqualTo(Map.of("disk.reserve", "1024", "security.hba_file", "/a//b"));
+                .isEqualTo(Map.of("disk.reserve", "1 KiB", "security.hba_file", "/a//b"));
         assertThat(ConfigLoader.load(file, folder).directory()).isEqualTo(Path.of("/srv/data"));
     }
 
@@ -269,7 +289,7 @@ class ConfigSpellingsTest {
                     "node.name = a\ninclude \"%s\""
                             .formatted(Path.of("").toAbsolutePath().relativize(more)));
 
-            assertThat(ConfigFile.parse(bare, warnings::add).hasPath("node.directory")).isTrue();
+            assertThat(ConfigFile.parse(bare).hasPath("node.directory")).isTrue();
             assertThat(ConfigFile.parsePlain(bare))
                     .isEqualTo(ConfigFactory.parseString("node.name = a"));
         } finally {
