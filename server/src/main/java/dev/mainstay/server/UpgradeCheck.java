@@ -37,8 +37,7 @@ record UpgradeCheck(NodeConfig config, Identity identity) {
         try {
             // A killed node may have the format only in its log.
             if (FormatGate.isSupported(StateImage.setting(state, FormatGate.GROUP))
-                    || isLogged(FormatGate.text(FormatGate.OLDEST_FORMAT))
-                    || isLogged(FormatGate.text(Feature.NEWEST_FORMAT))) {
+                    || isSupportedFormatLogged()) {
                 return;
             }
             try (var store = StateImage.openReadOnly(state)) {
@@ -60,6 +59,15 @@ record UpgradeCheck(NodeConfig config, Identity identity) {
         } catch (CommandFailure e) {
             throw new IOException(e.getMessage(), e);
         }
+    }
+
+    private boolean isSupportedFormatLogged() throws IOException {
+        for (int format = FormatGate.OLDEST_FORMAT; format <= Feature.NEWEST_FORMAT; format++) {
+            if (isLogged(FormatGate.text(format))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /// Searches the files as bytes, because the readers of the log would repair a torn end.

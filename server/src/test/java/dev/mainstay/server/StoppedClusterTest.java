@@ -63,7 +63,7 @@ class StoppedClusterTest {
             }
             try (var _ = late.run()) {
                 late.awaitSql(KEYS + "t", format == 1 ? "new" : "flushed,logged,missed,new");
-                behind.awaitSql(formats, "5 5");
+                behind.awaitSql(formats, "6 6");
             }
         }
         // A member that returns with its old build keeps no other from restarting.

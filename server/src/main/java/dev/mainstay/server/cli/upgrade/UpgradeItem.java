@@ -18,7 +18,7 @@ import java.util.Objects;
 record UpgradeItem(Section section, Condition condition, List<String> text, String query) {
 
     /// The earlier releases, in the order of their formats. The first has format 1.
-    static final List<String> RELEASES = List.of("0.1", "0.2", "0.3", "0.4");
+    static final List<String> RELEASES = List.of("0.1", "0.2", "0.3", "0.4", "0.5");
 
     enum Section {
         BEFORE("Before the upgrade"),

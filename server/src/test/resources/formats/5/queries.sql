@@ -1,0 +1,11 @@
+select count(*), sum(n), md5(string_agg(t::text, '' order by id)) from bulk t;
+select * from doc order by id;
+select id from doc where shout(title) = 'RENAMED';
+select count(*) from doc where words @@ to_tsquery('english', 'added');
+select * from feelings order by id;
+select * from counted;
+select polname, pg_get_expr(polqual, polrelid) from pg_policy;
+select rolconfig, pg_has_role('ann', 'staff', 'usage'), has_table_privilege('ann', 'pg_description', 'select'), has_function_privilege('ann', 'pg_sleep(float8)', 'execute') from pg_roles where rolname = 'ann';
+select current_setting('ha.createrole_rules'), current_setting('ha.stemmer_version');
+select key, value, create_revision, mod_revision, version, lease from ha.kv order by key;
+select count(*), md5(string_agg(lsn || data, '' order by n)) from pg_logical_slot_peek_changes('decoded', null, null, 'include-xids', 'off', 'skip-empty-xacts', 'on') with ordinality c (lsn, xid, data, n);
