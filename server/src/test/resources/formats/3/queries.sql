@@ -8,7 +8,7 @@ select md5(lo_get(4711));
 select * from diary order by id;
 select tableoid::regclass, many from shelf order by many;
 select * from moods order by many;
-select key, value, create_revision, mod_revision, version, lease from kv order by key;
+select key, value, create_revision, mod_revision, version, lease from ha.kv order by key;
 select rolname, rolconnlimit, rolconfig, pg_has_role(r.oid, 'clerks', 'member') from pg_roles r where rolname in ('ann', 'late') order by 1;
 select rolpassword from pg_authid where rolname = 'ann';
 select relacl, relrowsecurity, qual from pg_class, pg_policies where relname = 'doc';

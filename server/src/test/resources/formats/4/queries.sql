@@ -8,5 +8,5 @@ select conname, pg_get_constraintdef(oid) from pg_constraint where conname in ('
 select n_distinct from pg_stats_ext;
 select rolconfig, pg_has_role('ann', 'staff', 'usage'), has_table_privilege('ann', 'doc', 'maintain') from pg_roles where rolname = 'ann';
 select current_setting('max_connections'), current_setting('ha.read_leases'), datctype from pg_database where datname = 'second';
-select key, value, create_revision, mod_revision, version, lease from kv order by key;
+select key, value, create_revision, mod_revision, version, lease from ha.kv order by key;
 select count(*), md5(string_agg(lsn || data, '' order by n)) from pg_logical_slot_peek_changes('decoded', null, null, 'include-xids', 'off', 'skip-empty-xacts', 'on') with ordinality c (lsn, xid, data, n);

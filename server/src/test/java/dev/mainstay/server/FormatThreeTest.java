@@ -180,14 +180,14 @@ class FormatThreeTest {
     }
 
     private void checkLease() throws Exception {
-        long id = Long.parseLong(node.sql("select max(lease) from kv"));
+        long id = Long.parseLong(node.sql("select max(lease) from ha.kv"));
         var question = LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(true).build();
         var lease = node.call(to -> LeaseGrpc.newBlockingStub(to).leaseTimeToLive(question));
         assertThat(lease.getGrantedTTL()).isEqualTo(8_000_000_000L);
         assertThat(lease.getKeysCount()).isEqualTo(2);
         var revoke = LeaseRevokeRequest.newBuilder().setID(id).build();
         var _ = node.call(to -> LeaseGrpc.newBlockingStub(to).leaseRevoke(revoke));
-        assertThat(node.sql("select string_agg(key, ',') from kv")).isEqualTo("fruit/apple");
+        assertThat(node.sql("select string_agg(key, ',') from ha.kv")).isEqualTo("fruit/apple");
     }
 
     /// Swaps two labels, and gives the label of a third value to a new one.

@@ -56,7 +56,7 @@ class SqlFormatTest {
         assertThat(ask("select count(*), sum(a), sum(length(b)), sum(c) from plain"))
                 .containsExactly("10|100|100|70");
         assertThat(ask("select * from late order by id")).containsExactly("1|one", "2|two");
-        assertThat(ask("select key, value from kv")).containsExactly("hello|\\x776f726c64");
+        assertThat(ask("select key, value from ha.kv")).containsExactly("hello|\\x776f726c64");
     }
 
     @Test

@@ -537,10 +537,10 @@ class StandbyTest {
 
     @Test
     void revisionsAndPositions_areConverted() throws SQLException {
-        answer("INSERT INTO kv VALUES ('a', '1')");
+        answer("INSERT INTO ha.kv VALUES ('a', '1')");
         var first = answer("SELECT pg_current_wal_lsn()");
-        var revision = answer("SELECT mod_revision FROM kv");
-        answer("INSERT INTO kv VALUES ('b', '2')");
+        var revision = answer("SELECT mod_revision FROM ha.kv");
+        answer("INSERT INTO ha.kv VALUES ('b', '2')");
 
         assertThat(answer("SELECT ha.lsn_of_revision(" + revision + ")")).isEqualTo(first);
         assertThat(answer("SELECT ha.revision_of_lsn('" + first + "')")).isEqualTo(revision);
@@ -549,7 +549,7 @@ class StandbyTest {
         assertThat(
                         answer(
                                 "SELECT ha.revision_of_lsn(pg_current_wal_lsn()) ="
-                                        + " max(mod_revision) FROM kv"))
+                                        + " max(mod_revision) FROM ha.kv"))
                 .isEqualTo("t");
         assertThat(answer("SELECT ha.revision_of_lsn(ha.lsn_of_revision(1))")).isEqualTo("1");
         assertThat(answer("SELECT ha.lsn_of_revision(999)"))

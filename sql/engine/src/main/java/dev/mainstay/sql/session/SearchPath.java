@@ -80,6 +80,10 @@ final class SearchPath {
         int oid = context.identity.currentRole();
         var user = snapshot.role(oid);
         var schema = snapshot.namespace(name.equals("$user") && user != null ? user.name() : name);
+        if (schema != null && schema.oid() == BuiltInObjects.HA && name.equals("$user")) {
+            // The schema is the cluster's, and does not belong to a role that has the same name.
+            return 0;
+        }
         return schema != null && AccessControl.mayUse(snapshot, oid, schema) ? schema.oid() : 0;
     }
 }

@@ -45,9 +45,7 @@ final class RelationLookup {
                 return relation;
             }
         }
-        // ha.kv, which shows the etcd keys, is found unqualified unless another relation has the
-        // name.
-        return name.equals("kv") ? catalog.relation(BuiltInObjects.HA, name) : null;
+        return null;
     }
 
     /// Finds a relation in one schema. `ha.pg_stat_statements` is also found in its extension's
