@@ -36,6 +36,10 @@ public enum Feature {
 
     OUTCOME_SINCE(6, "a definition that calls ha.outcome with two arguments"),
 
+    /// Release 0.5 ignores the binding of a stored call of an operator or of an extension's
+    /// function.
+    GENERIC_BINDINGS(6, "a new overload of a polymorphic operator or of an extension's function"),
+
     /// Release 0.4 would postpone all but the first of these commands.
     SHARED_INTENT_ENTRIES(IntentSchedule.SHARING_FORMAT, "several large transactions in one entry"),
 

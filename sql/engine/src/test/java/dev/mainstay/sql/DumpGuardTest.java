@@ -14,7 +14,7 @@ class DumpGuardTest {
     private static final String MEMBERSHIPS =
             "SELECT ur.rolname AS role, um.rolname AS member, 1 FROM pg_authid ur, pg_authid um";
 
-    private static final String TABLES =
+    static final String TABLES =
             "SELECT c.tableoid, c.oid, c.relname, c.relnamespace, c.relkind, c.reltype, 1"
                     + " FROM pg_class c";
     private static final String VALID_INDEXES =

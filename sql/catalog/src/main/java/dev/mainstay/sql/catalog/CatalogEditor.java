@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Changes the catalog for one DDL statement, within its transaction. [#view] shows each change at
@@ -30,6 +31,7 @@ public final class CatalogEditor {
     private int creation;
 
     private CatalogSnapshot view;
+    private final Set<Key> changedKeys = new HashSet<>();
     private boolean isDatabaseLocked;
     private boolean restartsAtNewerName;
 
@@ -110,13 +112,19 @@ public final class CatalogEditor {
         return changed;
     }
 
+    /// Returns the keys of the objects that the statement has stored or dropped so far.
+    public Set<Key> changedKeys() {
+        return Set.copyOf(changedKeys);
+    }
+
     /// Locks an object. Throws [CatalogChangedException] if another transaction has changed it
     /// since the snapshot.
     public void lock(CatalogObject object, RowLockMode strength) {
         lock(object.key(), strength);
     }
 
-    private void lock(Key key, RowLockMode strength) {
+    /// Like [#lock(CatalogObject, RowLockMode)], for an object that need not exist.
+    public void lock(Key key, RowLockMode strength) {
         transaction.keyLocks().lock(stored(key), strength, LockWait.BLOCK);
         var newest = transaction.getNewest(stored(key));
         boolean isOwn = newest != null && newest.revision() == 0;
@@ -239,6 +247,7 @@ public final class CatalogEditor {
                     .changeLog()
                     .define(new ChangeRecord.Definition(Key.wrap(stored(key)), value));
         }
+        changedKeys.add(key);
         transaction.put(CatalogKeys.EPOCH.bytes(), session.touch(transaction, key));
         view =
                 view.with(List.of(key), _ -> object, before.epoch())

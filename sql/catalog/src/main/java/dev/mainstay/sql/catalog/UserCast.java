@@ -16,7 +16,11 @@ public record UserCast(
         implements CatalogObject {
 
     public static @Nullable UserCast find(CatalogView catalog, int source, int target) {
-        return (UserCast) catalog.object(CatalogKeys.object(CatalogPrefix.CAST, source, target));
+        return (UserCast) catalog.object(key(source, target));
+    }
+
+    public static Key key(int source, int target) {
+        return CatalogKeys.object(CatalogPrefix.CAST, source, target);
     }
 
     public static @Nullable UserCast find(CatalogView catalog, int oid) {
@@ -38,7 +42,7 @@ public record UserCast(
 
     @Override
     public Key key() {
-        return CatalogKeys.object(CatalogPrefix.CAST, source, target);
+        return key(source, target);
     }
 
     void write(CatalogFieldWriter to) {

@@ -10,8 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// An explicit built-in cast that PostgreSQL 15 lacks. It yields to a user's cast between the same
-/// types. Stored SQL that uses a newer cast has a reference to its oid, so that CREATE CAST can
-/// refuse to change the meaning of that SQL.
+/// types. Definitions of releases 0.4 and 0.5 may have a reference to its oid.
 public record NewerCast(int oid, int source, int target, int function) {
 
     public static final List<NewerCast> ALL =
@@ -38,10 +37,6 @@ public record NewerCast(int oid, int source, int target, int function) {
     public static boolean isAt(ObjectAddress address) {
         return address.catalog() == BuiltInObjects.CLASS_CAST
                 && ALL.stream().anyMatch(cast -> cast.oid == address.object());
-    }
-
-    public ObjectAddress address() {
-        return new ObjectAddress(BuiltInObjects.CLASS_CAST, oid, 0);
     }
 
     Cast definition() {

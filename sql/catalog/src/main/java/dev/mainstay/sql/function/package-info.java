@@ -10,7 +10,7 @@
 /// `Formats.names()`, which [Env#formats] must supply.
 ///
 /// - Catalog data: [BuiltInProcedures], [BuiltInOperators], [BuiltInCasts], [NewerCast],
-///   [DefaultOrders], [Extensions], [Procedure], [ProcedureCatalog], [OperatorCatalog],
+///   [Bindings], [DefaultOrders], [Extensions], [Procedure], [ProcedureCatalog], [OperatorCatalog],
 ///   [CastCatalog], [PolymorphicTypes].
 /// - Calling convention: [Fn], [Aggregate], [CallSite], [RowColumn], [Env], [StrictArguments],
 ///   [RoutineCalls], [TriggerCalls].

@@ -56,7 +56,9 @@ public final class DdlStatement {
         locks = new ObjectLocks(context.transaction(), editor);
         calls =
                 new StoredCalls(
-                        feature -> context.transactions().store().require(feature), notices::add);
+                        locks,
+                        feature -> context.transactions().store().require(feature),
+                        notices::add);
     }
 
     public CatalogSnapshot view() {
@@ -158,7 +160,7 @@ public final class DdlStatement {
 
     /// Returns a deparser for the SQL that this statement stores.
     public Deparser deparser() {
-        return Deparser.forStorage(view()).checkingCalls(calls::check);
+        return Deparser.forStorage(view()).withChecks(calls);
     }
 
     /// Returns a deparser for stored SQL that was analyzed in the catalog `before` a rename.

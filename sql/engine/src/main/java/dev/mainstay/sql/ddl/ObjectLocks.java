@@ -22,6 +22,7 @@ import dev.mainstay.sql.catalog.UserCast;
 import dev.mainstay.sql.catalog.UserOperator;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.function.CastCatalog;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.lock.LockWait;
@@ -49,6 +50,7 @@ public final class ObjectLocks {
     private final Set<Integer> lockedRelations = new HashSet<>();
 
     private final Set<Key> exclusive = new HashSet<>();
+    private final Set<Key> absentCasts = new HashSet<>();
 
     /// The objects that other transactions have referred to since the snapshot, as of catalog epoch
     /// `checkedAt`.
@@ -160,6 +162,36 @@ public final class ObjectLocks {
             case Extension _, Collation _ -> true;
             default -> false;
         };
+    }
+
+    /// Keeps CREATE CAST between two types waiting while this transaction stores a definition that
+    /// converts between them. A cast in the other direction can change their common type.
+    void lockConversion(int source, int target) {
+        var catalog = editor.view();
+        int from = catalog.baseOid(source);
+        int to = catalog.baseOid(target);
+        if (from != to) {
+            lockAbsentCast(from, to);
+            lockAbsentCast(to, from);
+        }
+    }
+
+    private void lockAbsentCast(int source, int target) {
+        var key = UserCast.key(source, target);
+        if (CastCatalog.withoutNewer(editor.view(), source, target) == null
+                && absentCasts.add(key)) {
+            editor.lock(key, RowLockMode.KEY_SHARE);
+        }
+    }
+
+    /// Locks a new cast against [#lockConversion]. Afterwards the statement's catalog has every
+    /// definition that converts between the two types.
+    public void lockNew(UserCast cast) {
+        editor.lock(cast, RowLockMode.UPDATE);
+        if (editor.changedIn(editor.newestCommitted()).stream()
+                .anyMatch(changed -> !StoredText.of(changed).isEmpty())) {
+            throw new CatalogChangedException();
+        }
     }
 
     /// Locks an object against being dropped or renamed.

@@ -12,7 +12,6 @@ import dev.mainstay.sql.catalog.TextSearchObject;
 import dev.mainstay.sql.catalog.UserCast;
 import dev.mainstay.sql.catalog.UserOperator;
 import dev.mainstay.sql.function.CollatedOperators;
-import dev.mainstay.sql.function.NewerCast;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.Query;
@@ -88,8 +87,8 @@ public final class QueryReferences {
         levels.pop();
     }
 
-    /// Returns the functions, operators and casts that one node of an expression calls. Of the
-    /// built-in ones, which cannot be dropped, only a [NewerCast] counts.
+    /// Returns the functions, operators and casts that one node of an expression calls, without the
+    /// built-in ones.
     static List<ObjectAddress> called(Expr part, CatalogView catalog) {
         var source =
                 switch (part) {
@@ -105,13 +104,9 @@ public final class QueryReferences {
         // Stored SQL is analyzed again whenever it is read, so it needs the cast and not only its
         // function.
         if (source != null) {
-            int from = catalog.baseOid(source.type());
-            var own = UserCast.find(catalog, from, part.type());
-            var newer = NewerCast.find(from, part.type());
-            if (own != null) {
-                found.add(own.address());
-            } else if (newer != null) {
-                found.add(newer.address());
+            var cast = UserCast.find(catalog, catalog.baseOid(source.type()), part.type());
+            if (cast != null) {
+                found.add(cast.address());
             }
         }
         return found;

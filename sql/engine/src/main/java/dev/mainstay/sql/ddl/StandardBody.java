@@ -70,11 +70,11 @@ public final class StandardBody {
         return SqlErrors.notSupported(what + " is not yet supported in unquoted SQL function body");
     }
 
-    public static boolean isReturn(Routine routine) {
-        return routine.source().startsWith(RETURN);
+    static boolean isReturn(String source) {
+        return source.startsWith(RETURN);
     }
 
-    public static String write(List<Query> queries, boolean isReturn, Deparser deparser) {
+    static String write(List<Query> queries, boolean isReturn, Deparser deparser) {
         if (isReturn) {
             var value = queries.getFirst().targets.getFirst().expression();
             return RETURN + deparser.expression(value, null);
@@ -85,29 +85,31 @@ public final class StandardBody {
     }
 
     /// Analyzes the queries of a stored body.
-    public List<Query> read() {
+    static List<Query> read(Routine routine, AnalyzerContext context) {
         var source =
-                isReturn(routine)
+                isReturn(routine.source())
                         ? "SELECT " + routine.source().substring(RETURN.length())
                         : routine.source();
-        var queries = new ArrayList<Query>();
-        for (var statement : Parser.parseStored(source)) {
-            queries.add(analyze((PreparableStmt) statement.stmt()));
-        }
-        return queries;
+        return Parser.parseStored(source).stream()
+                .map(statement -> analyze((PreparableStmt) statement.stmt(), routine, context))
+                .toList();
     }
 
     private Query analyze(PreparableStmt statement) {
-        var context =
-                new AnalyzerContext(
-                                ddl.view(),
-                                ddl.context.env().formats(),
-                                routine.inputTypes(),
-                                RoutineExecutor.parameters(routine, ddl.view()))
-                        .withSchemas(ddl.analyzer().schemas())
-                        .withIsFromDump(ddl.analyzer().isFromDump());
-        var query = Analyzer.forDefinitions(context).analyze(statement);
+        var query = analyze(statement, routine, ddl.analyzer());
         references.addAll(QueryReferences.of(query, ddl.view()));
         return query;
+    }
+
+    private static Query analyze(PreparableStmt statement, Routine routine, AnalyzerContext outer) {
+        var context =
+                new AnalyzerContext(
+                                outer.catalog(),
+                                outer.formats(),
+                                routine.inputTypes(),
+                                RoutineExecutor.parameters(routine, outer.catalog()))
+                        .withSchemas(outer.schemas())
+                        .withIsFromDump(outer.isFromDump());
+        return Analyzer.forDefinitions(context).analyze(statement);
     }
 }

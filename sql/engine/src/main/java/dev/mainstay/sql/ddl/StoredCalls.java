@@ -1,6 +1,7 @@
 package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.deparse.DefinitionChecks;
 import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Procedure;
@@ -14,23 +15,30 @@ import java.util.regex.Pattern;
 
 /// Checks the functions that the definitions of one statement call. A missing function gets a
 /// warning and no error, so that a dump loads even if one of its objects cannot be used.
-public final class StoredCalls {
+public final class StoredCalls implements DefinitionChecks {
 
     /// The keys of the built-in functions that release 0.4 lists, but cannot run.
     private static final Pattern OF_FORMAT_5 =
             Pattern.compile("pg_column_size|pg_(en|de)crypt(_iv)?|pg_(de)?armor|pgp_.*");
 
+    private final ObjectLocks locks;
     private final Consumer<Feature> require;
     private final Consumer<Notice> notices;
     private final Set<String> reported = new HashSet<>();
 
-    StoredCalls(Consumer<Feature> require, Consumer<Notice> notices) {
+    StoredCalls(ObjectLocks locks, Consumer<Feature> require, Consumer<Notice> notices) {
+        this.locks = locks;
         this.require = require;
         this.notices = notices;
     }
 
-    /// Checks a call in an analyzed expression.
-    void check(Procedure function) {
+    @Override
+    public void conversion(int source, int target) {
+        locks.lockConversion(source, target);
+    }
+
+    @Override
+    public void call(Procedure function) {
         if (function.isMissing()) {
             warn(function.name());
         } else if (OF_FORMAT_5.matcher(function.source()).matches()) {
@@ -50,7 +58,7 @@ public final class StoredCalls {
             } else if (candidates.stream()
                     .allMatch(one ->
                             one.isMissing() || OF_FORMAT_5.matcher(one.source()).matches())) {
-                candidates.forEach(this::check);
+                candidates.forEach(this::call);
             }
         }
     }

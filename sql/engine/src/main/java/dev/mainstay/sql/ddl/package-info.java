@@ -14,7 +14,7 @@
 /// - Options: [StorageParameters], [DefinitionOptions], [StoredSettings].
 /// - Tables and their columns: [RelationKinds], [PartitionedTableRules], [ColumnTypes],
 ///   [RowTypeUsers], [MissingValues], [TableRebuild].
-/// - Stored SQL: [StoredSqlWriter], [StandardBody], [StoredCalls], [QueryReferences].
+/// - Stored SQL: [StoredSqlWriter], [StoredText], [StandardBody], [StoredCalls], [QueryReferences].
 @NullMarked
 package dev.mainstay.sql.ddl;
 

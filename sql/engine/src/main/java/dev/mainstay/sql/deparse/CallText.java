@@ -51,13 +51,8 @@ final class CallText {
     }
 
     private static SqlWriter name(SqlWriter out, Procedure procedure) {
-        out.callCheck.accept(procedure);
-        out.add(out.names.objects().procedure(procedure));
-        if (out.style.isExact() && out.catalog().routine(procedure.oid()) != null) {
-            // The comment binds the call to this overload.
-            out.add("/*oid " + Integer.toUnsignedString(procedure.oid()) + "*/");
-        }
-        return out;
+        out.checks.call(procedure);
+        return out.add(out.names.function(procedure));
     }
 
     private static void arguments(SqlWriter out, List<Expr> arguments, boolean isVariadic) {

@@ -3,6 +3,9 @@ package dev.mainstay.sql.deparse;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
+import dev.mainstay.sql.function.Bindings;
+import dev.mainstay.sql.function.OperatorCatalog;
+import dev.mainstay.sql.function.Procedure;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
 import org.jspecify.annotations.Nullable;
@@ -16,18 +19,43 @@ record CurrentNames(
         ObjectNameText objects,
         CatalogView before,
         @Nullable Relation own,
-        @Nullable Routine function) {
+        @Nullable Routine function,
+        boolean isForDump) {
 
     CurrentNames(ObjectNameText objects, CatalogView before) {
-        this(objects, before, null, null);
+        this(objects, before, null, null, false);
     }
 
     CurrentNames with(@Nullable Relation relation) {
-        return new CurrentNames(objects, before, relation, function);
+        return new CurrentNames(objects, before, relation, function, isForDump);
     }
 
     CurrentNames ofFunction(Routine routine) {
-        return new CurrentNames(objects, before, own, routine);
+        return new CurrentNames(objects, before, own, routine, isForDump);
+    }
+
+    CurrentNames forDump() {
+        return new CurrentNames(objects, before, own, function, true);
+    }
+
+    /// Returns a function's name in a call, with its binding.
+    String function(Procedure called) {
+        var catalog = objects.catalog();
+        return objects.procedure(called)
+                + (objects.isForStorage
+                        ? Bindings.inStorage(catalog, called)
+                        : isForDump ? Bindings.inDump(catalog, called) : "");
+    }
+
+    /// Returns an operator in a call, with its binding.
+    String operator(int oid) {
+        var catalog = objects.catalog();
+        var called = OperatorCatalog.get(catalog, oid);
+        return objects.operator(
+                oid,
+                objects.isForStorage
+                        ? Bindings.inStorage(catalog, called)
+                        : isForDump ? Bindings.inDump(catalog, called) : "");
     }
 
     /// Returns the name of parameter `number` (from 1) in the function's body.

@@ -4,12 +4,10 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.error.StatementErrors;
-import dev.mainstay.sql.function.Procedure;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.type.Formats;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Turns analyzed expressions and queries back into SQL. It is immutable and thread-safe.
@@ -22,20 +20,24 @@ public final class Deparser {
     /// True for the text of a new definition, whose depth is limited.
     private final boolean isLimited;
 
-    private final Consumer<Procedure> callCheck;
+    private final DefinitionChecks checks;
 
-    /// Returns a deparser that passes each function to `check` when it writes a call.
-    public Deparser checkingCalls(Consumer<Procedure> check) {
-        return new Deparser(names, formats, style, isLimited, check);
+    public Deparser withChecks(DefinitionChecks other) {
+        return new Deparser(names, formats, style, isLimited, other);
+    }
+
+    /// Returns a deparser for text that will be run to create the definitions again.
+    public Deparser forDump() {
+        return new Deparser(names.forDump(), formats, style, isLimited, checks);
     }
 
     /// Returns a deparser for the body of a function, which writes parameters by name.
     public Deparser ofFunction(Routine routine) {
-        return new Deparser(names.ofFunction(routine), formats, style, isLimited, callCheck);
+        return new Deparser(names.ofFunction(routine), formats, style, isLimited, checks);
     }
 
     private Deparser(CurrentNames names, Formats formats, DeparseStyle style, boolean isLimited) {
-        this(names, formats, style, isLimited, _ -> {});
+        this(names, formats, style, isLimited, DefinitionChecks.NONE);
     }
 
     private Deparser(
@@ -43,8 +45,8 @@ public final class Deparser {
             Formats formats,
             DeparseStyle style,
             boolean isLimited,
-            Consumer<Procedure> callCheck) {
-        this.callCheck = callCheck;
+            DefinitionChecks checks) {
+        this.checks = checks;
         this.isLimited = isLimited;
         this.names = names;
         this.formats = formats;
@@ -81,7 +83,7 @@ public final class Deparser {
     public String expression(Expr expression, @Nullable Relation relation) {
         return StatementErrors.guardDepth(() -> {
             var own = names.with(relation);
-            var writer = new SqlWriter(own, formats, style, isLimited, callCheck);
+            var writer = new SqlWriter(own, formats, style, isLimited, checks);
             if (relation != null) {
                 writer.enter(DeparseLevel.of(own, relation));
             }
@@ -92,7 +94,7 @@ public final class Deparser {
 
     /// Writes a constant without its type.
     String literal(Expr.Const constant) {
-        var writer = new SqlWriter(names, formats, style, isLimited, callCheck);
+        var writer = new SqlWriter(names, formats, style, isLimited, checks);
         LiteralText.write(writer, constant, LiteralText.Label.NEVER);
         return writer.text();
     }
@@ -100,7 +102,7 @@ public final class Deparser {
     /// Deparses the WHEN condition of a trigger.
     public String triggerCondition(Expr expression, Relation table) {
         return StatementErrors.guardDepth(() -> {
-            var writer = new SqlWriter(names, formats, style, isLimited, callCheck);
+            var writer = new SqlWriter(names, formats, style, isLimited, checks);
             writer.enterTrigger(DeparseLevel.ofTrigger(names, table));
             ExpressionText.write(writer, expression, false);
             return writer.text();
@@ -119,7 +121,7 @@ public final class Deparser {
     /// @param columns the names for the result columns; empty to keep the query's own
     public String query(Query query, List<String> columns) {
         return StatementErrors.guardDepth(() -> {
-            var writer = new SqlWriter(names, formats, style, isLimited, callCheck);
+            var writer = new SqlWriter(names, formats, style, isLimited, checks);
             writer.beginView();
             var names = columns.isEmpty() ? QueryText.names(query) : columns;
             QueryText.write(writer, query, names, true);
@@ -130,7 +132,7 @@ public final class Deparser {
     /// Deparses a statement in the body of a function.
     public String statement(Query query) {
         return StatementErrors.guardDepth(() -> {
-            var writer = new SqlWriter(names, formats, style, isLimited, callCheck);
+            var writer = new SqlWriter(names, formats, style, isLimited, checks);
             writer.indent(1);
             QueryText.write(writer, query, QueryText.names(query), false);
             return writer.text();

@@ -152,7 +152,11 @@ final class ExpressionText {
     }
 
     private static void cast(SqlWriter out, Expr expression, CastNode cast, boolean showsImplicit) {
-        var argument = cast.argument();
+        out.checks.conversion(cast.argument().type(), cast.type());
+        if (expression instanceof Expr.CoerceArray array) {
+            CastDetour.eachConversion(array.element(), out.checks);
+        }
+        var argument = CastDetour.argument(out.names, expression, cast);
         if (cast.isImplicit() && (!showsImplicit || mustStayImplicit(out, expression))) {
             if (expression instanceof Expr.CoerceToDomain) {
                 write(out, argument, false);
@@ -266,6 +270,6 @@ final class ExpressionText {
     }
 
     static String operatorName(SqlWriter out, int operator) {
-        return out.names.objects().operator(operator);
+        return out.names.operator(operator);
     }
 }

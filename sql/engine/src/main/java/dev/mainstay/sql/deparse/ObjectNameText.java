@@ -68,15 +68,16 @@ public final class ObjectNameText {
     }
 
     /// Returns an operator as an expression writes it: `+` or `OPERATOR(public.+)`.
-    String operator(int oid) {
+    String operator(int oid, String binding) {
         var operator = OperatorCatalog.get(catalog, oid);
         boolean isPlain =
                 isForStorage
                         ? operator.namespace() == PG_CATALOG
                         : OperatorCatalog.isVisible(catalog, operator);
-        return isPlain
+        return isPlain && binding.isEmpty()
                 ? operator.name()
-                : "OPERATOR(" + schema(operator.namespace()) + "." + operator.name() + ")";
+                : "OPERATOR%s(%s.%s)"
+                        .formatted(binding, schema(operator.namespace()), operator.name());
     }
 
     public String procedure(Procedure procedure) {

@@ -9,6 +9,7 @@ import dev.mainstay.sql.function.OperatorCatalog;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.OperatorForm;
+import dev.mainstay.sql.type.Oids;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +20,7 @@ final class OperatorText {
 
     static void call(SqlWriter out, Expr.OperatorCall call) {
         if (call.kind() != OperatorForm.PLAIN) {
-            checkImplied(out, call);
+            checkBuiltIn(out, call);
         }
         var arguments = call.arguments();
         if (call.kind() == OperatorForm.NULLIF) {
@@ -108,14 +109,32 @@ final class OperatorText {
                 : OperatorCatalog.get(out.catalog(), operators.getFirst()).name();
     }
 
-    /// Refuses to store syntax that implies a user's `=`, such as NULLIF. The text has no place for
-    /// the operator's schema, so it would be read with another operator.
+    /// Refuses to store a simple CASE or a USING that would be read with another `=`. Their text
+    /// has no place for the operator's schema, or for the casts of its operands.
     static void checkImplied(SqlWriter out, @Nullable Expr comparison) {
         if (comparison instanceof Expr.Bool all) {
             all.arguments().forEach(part -> checkImplied(out, part));
-        } else if (out.style.isExact()
-                && comparison instanceof Expr.OperatorCall call
-                && BuiltInOperators.of(call.operator()) == null) {
+        } else if (out.style.isExact() && comparison instanceof Expr.OperatorCall call) {
+            checkBuiltIn(out, call);
+            if (call.arguments().stream().allMatch(operand -> isCitextAsText(out, operand))) {
+                throw SqlException.unsupported(
+                                "storing a simple CASE or USING that compares citext values as"
+                                        + " text")
+                        .withHint(
+                                "Add the schema of citext to search_path, or write the operator.");
+            }
+        }
+    }
+
+    private static boolean isCitextAsText(SqlWriter out, Expr operand) {
+        var value = Expr.Collate.unmarked(operand);
+        return value.type() == Oids.TEXT
+                && out.catalog().baseOid(CastNode.withoutImplicit(value).type()) == Oids.CITEXT;
+    }
+
+    /// Refuses to store syntax that implies a user's `=`, such as NULLIF.
+    private static void checkBuiltIn(SqlWriter out, Expr.OperatorCall call) {
+        if (out.style.isExact() && BuiltInOperators.of(call.operator()) == null) {
             throw SqlException.unsupported(
                             "storing IS DISTINCT FROM, NULLIF, a simple CASE or USING with a"
                                     + " user-defined operator")

@@ -2,7 +2,6 @@ package dev.mainstay.sql.deparse;
 
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.error.Interrupts;
-import dev.mainstay.sql.function.Procedure;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.type.Formats;
@@ -28,7 +27,7 @@ final class SqlWriter {
     final CurrentNames names;
     final Formats formats;
     final DeparseStyle style;
-    final Consumer<Procedure> callCheck;
+    final DefinitionChecks checks;
 
     private StringBuilder out = new StringBuilder();
     private int indent;
@@ -49,8 +48,8 @@ final class SqlWriter {
             Formats formats,
             DeparseStyle style,
             boolean isLimited,
-            Consumer<Procedure> callCheck) {
-        this.callCheck = callCheck;
+            DefinitionChecks checks) {
+        this.checks = checks;
         this.isLimited = isLimited;
         this.names = names;
         this.formats = formats;

@@ -82,7 +82,13 @@ final class DescriptorTexts implements StoredSqlDisplay, ObjectDescriber {
     private Deparser deparser(boolean isPretty) {
         var catalog = env.catalog();
         var style = isPretty ? DeparseStyle.PRETTY : DeparseStyle.PLAIN;
-        return Deparser.forUsers(catalog, names == null ? catalog : names, env.formats(), style);
+        return bound(
+                Deparser.forUsers(catalog, names == null ? catalog : names, env.formats(), style));
+    }
+
+    /// Lets a deparser bind its calls if its text goes into a dump.
+    private Deparser bound(Deparser deparser) {
+        return env.session().backend().isDumping() ? deparser.forDump() : deparser;
     }
 
     @Override
@@ -228,7 +234,7 @@ final class DescriptorTexts implements StoredSqlDisplay, ObjectDescriber {
         if (source.startsWith(RETURN)) {
             var query = analyze(SELECT + source.substring(RETURN.length()), routine).getFirst();
             return RETURN
-                    + Deparser.forUsers(env.catalog(), env.formats(), DeparseStyle.FLAT)
+                    + bound(Deparser.forUsers(env.catalog(), env.formats(), DeparseStyle.FLAT))
                             .ofFunction(routine)
                             .expression(query.targets.getFirst().expression(), null);
         }

@@ -56,6 +56,8 @@ public sealed interface Expression {
 
     /// An operator call, or a construct that the grammar treats like one. `lexpr` is null for a
     /// prefix operator.
+    ///
+    /// @param name the operator's name. A [binding][FuncCall#binding] is appended to its symbol
     record AExpr(
             AExprKind kind,
             List<String> name,
@@ -79,8 +81,7 @@ public sealed interface Expression {
     /// @param aggStar `f(*)`
     /// @param funcVariadic the last argument is marked VARIADIC
     /// @param isSqlSyntax the call was written in special syntax, such as `EXTRACT(… FROM …)`
-    /// @param boundOid the function that a comment in stored SQL names, as in `f/*oid 16400*/(1)`;
-    ///   else 0
+    /// @param binding the comment that names an overload, as in `f/*oid 16400*/(1)`; else empty
     @Copyable
     record FuncCall(
             List<String> funcname,
@@ -93,14 +94,14 @@ public sealed interface Expression {
             boolean aggDistinct,
             boolean funcVariadic,
             boolean isSqlSyntax,
-            int boundOid,
+            String binding,
             int location)
             implements Expression, ExpressionFuncCallBuilder.With {
 
         /// Creates a call that has only arguments.
         public FuncCall(List<String> funcname, List<Expression> args, int location) {
             this(
-                    funcname, args, List.of(), null, null, false, false, false, false, false, 0,
+                    funcname, args, List.of(), null, null, false, false, false, false, false, "",
                     location);
         }
     }

@@ -156,7 +156,7 @@ final class ExpressionParser {
             }
             case OPERATOR -> {
                 if (t.peek(1) == LPAREN) {
-                    var name = NameParser.qualifiedOperator(t);
+                    var name = NameParser.boundOperator(t);
                     var right = climb(t, OPERATOR_LEVEL, isRestricted);
                     return new AExpr(AExprKind.OP, name, null, right, location);
                 }
@@ -248,7 +248,7 @@ final class ExpressionParser {
 
     private static Expression operator(Tokens t, Expression left, int level, boolean isRestricted) {
         var location = t.location();
-        var name = t.is(OPERATOR) ? NameParser.qualifiedOperator(t) : List.of(t.take());
+        var name = t.is(OPERATOR) ? NameParser.boundOperator(t) : List.of(t.take());
         if (!isRestricted && PredicateParser.isQuantifier(t.peek())) {
             return PredicateParser.quantified(t, left, name, location);
         }

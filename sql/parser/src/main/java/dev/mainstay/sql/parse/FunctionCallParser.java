@@ -15,7 +15,8 @@ import java.util.regex.Pattern;
 /// Parses function calls, with WITHIN GROUP, FILTER and OVER.
 final class FunctionCallParser {
 
-    private static final Pattern BINDING = Pattern.compile("/\\*oid (\\d{1,10})\\*/");
+    private static final Pattern BINDING =
+            Pattern.compile("/\\*(oid \\d{1,10}|overload \\([\\w,]*\\))\\*/");
 
     private FunctionCallParser() {}
 
@@ -37,7 +38,7 @@ final class FunctionCallParser {
                 false,
                 false,
                 true,
-                0,
+                "",
                 location);
     }
 
@@ -74,18 +75,18 @@ final class FunctionCallParser {
 
     /// Parses the parenthesized arguments of a call, and nothing after them.
     static FuncCall application(Tokens t, List<String> name, int location) {
-        int boundOid = boundOid(t);
+        var binding = binding(t);
         t.expect(LPAREN);
         if (t.accept(RPAREN)) {
             return new FuncCall(
                     name, List.of(), List.of(), null, null, false, false, false, false, false,
-                    boundOid, location);
+                    binding, location);
         }
         if (t.accept(STAR)) {
             t.expect(RPAREN);
             return new FuncCall(
-                    name, List.of(), List.of(), null, null, false, true, false, false, false, 0,
-                    location);
+                    name, List.of(), List.of(), null, null, false, true, false, false, false,
+                    binding, location);
         }
         var isDistinct = t.accept(DISTINCT);
         var isPlain = !isDistinct && !t.accept(ALL);
@@ -119,18 +120,15 @@ final class FunctionCallParser {
                 isDistinct,
                 isVariadic,
                 false,
-                boundOid,
+                binding,
                 location);
     }
 
-    /// Returns the oid that stored SQL has in a comment before the arguments of a call, or 0.
-    static int boundOid(Tokens t) {
+    /// Returns the comment by which stored SQL or a dump names an overload before the current
+    /// token, or the empty string.
+    static String binding(Tokens t) {
         var gap = t.gapBefore();
-        if (gap.isEmpty()) {
-            return 0;
-        }
-        var comment = BINDING.matcher(gap);
-        return comment.matches() ? (int) Long.parseLong(comment.group(1)) : 0;
+        return !gap.isEmpty() && BINDING.matcher(gap).matches() ? gap : "";
     }
 
     /// Parses one or more comma-separated arguments.
@@ -181,7 +179,7 @@ final class FunctionCallParser {
                 call.aggDistinct(),
                 call.funcVariadic(),
                 call.isSqlSyntax(),
-                call.boundOid(),
+                call.binding(),
                 call.location());
     }
 

@@ -159,6 +159,17 @@ final class NameParser {
         return name;
     }
 
+    /// Parses `OPERATOR(schema.+)` in an expression, and appends its binding to the symbol.
+    static List<String> boundOperator(Tokens t) {
+        t.expect(OPERATOR);
+        var binding = FunctionCallParser.binding(t);
+        t.expect(LPAREN);
+        var name = new ArrayList<>(operator(t));
+        t.expect(RPAREN);
+        name.add(name.removeLast() + binding);
+        return name;
+    }
+
     /// Parses an optionally qualified operator name.
     static List<String> operator(Tokens t) {
         var names = new ArrayList<String>();

@@ -97,7 +97,7 @@ final class SqlJsonParser {
 
     private @Nullable Expression read() {
         t.skip();
-        if (FunctionCallParser.boundOid(t) != 0
+        if (!FunctionCallParser.binding(t).isEmpty()
                 || Set.of(RPAREN, STAR, DISTINCT, ALL).contains(t.peek(1))) {
             return null;
         }

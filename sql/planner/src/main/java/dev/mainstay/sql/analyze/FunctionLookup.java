@@ -3,6 +3,7 @@ package dev.mainstay.sql.analyze;
 import dev.mainstay.sql.analyze.CoercionPath.Context;
 import dev.mainstay.sql.analyze.CoercionPath.Method;
 import dev.mainstay.sql.ast.Expression.FuncCall;
+import dev.mainstay.sql.function.Bindings;
 import dev.mainstay.sql.function.Procedure;
 import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.kind.TypeCategory;
@@ -123,11 +124,8 @@ final class FunctionLookup {
     /// Returns the function to which stored SQL has bound the call, or null. Overloads that were
     /// created later must not take the call over, or make it ambiguous.
     private @Nullable Procedure bound(FuncCall call) {
-        return analysis.keepsBindings
-                        && call.boundOid() != 0
-                        && analysis.catalog.routine(call.boundOid()) != null
-                ? ProcedureCatalog.get(analysis.catalog, call.boundOid())
-                : null;
+        int oid = analysis.keepsBindings ? Bindings.oid(call.binding()) : 0;
+        return oid == 0 ? null : ProcedureCatalog.of(analysis.catalog, oid);
     }
 
     /// @param isSpread whether several arguments may match a VARIADIC parameter
@@ -148,6 +146,9 @@ final class FunctionLookup {
         for (var procedure : ProcedureCatalog.named(analysis.catalog, qualified.name())) {
             if (!withNewer
                     && (procedure.isNewer() || (!names.isEmpty() && procedure.hasNewerNames()))) {
+                continue;
+            }
+            if (!Bindings.admits(call.binding(), analysis.catalog, procedure.argumentTypes())) {
                 continue;
             }
             int home = procedure.namespace();

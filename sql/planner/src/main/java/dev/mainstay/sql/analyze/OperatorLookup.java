@@ -4,6 +4,7 @@ import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.function.Bindings;
 import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.function.BuiltInOperators.Operator;
 import dev.mainstay.sql.function.OperatorCatalog;
@@ -191,8 +192,26 @@ final class OperatorLookup {
         return OperatorCatalog.get(analysis.catalog, best.oid());
     }
 
-    /// Returns the operators that this name may mean.
+    /// Returns the operators that this name, which may end in a binding, may mean.
     private List<Operator> named(List<String> name, int location) {
+        int comment = name.getLast().indexOf("/*");
+        if (comment < 0) {
+            return visible(name, location);
+        }
+        var binding = name.getLast().substring(comment);
+        int oid = analysis.keepsBindings ? Bindings.oid(binding) : 0;
+        var bound = oid == 0 ? null : OperatorCatalog.of(analysis.catalog, oid);
+        if (bound != null) {
+            return List.of(bound);
+        }
+        var plain = new ArrayList<>(name);
+        plain.add(plain.removeLast().substring(0, comment));
+        return visible(plain, location).stream()
+                .filter(one -> Bindings.admits(binding, analysis.catalog, Bindings.operands(one)))
+                .toList();
+    }
+
+    private List<Operator> visible(List<String> name, int location) {
         var catalog = analysis.catalog;
         var schema = name.size() > 1 ? QualifiedName.of(name, catalog).schema() : null;
         if (schema != null) {
@@ -200,7 +219,7 @@ final class OperatorLookup {
             analysis.reportSchema(schema);
             return OperatorCatalog.visible(catalog, name.getLast(), List.of(namespace));
         }
-        if (analysis.isStoredText()) {
+        if (analysis.isStoredText() || isEqualityOfDump(name)) {
             // IS DISTINCT FROM, NULLIF, CASE and USING have no place for the schema of `citext`'s
             // `=`.
             return OperatorCatalog.named(catalog, name.getLast()).stream()
@@ -209,5 +228,13 @@ final class OperatorLookup {
         }
         return OperatorCatalog.visible(
                 catalog, name.getLast(), OperatorCatalog.searchPath(catalog, analysis.searchPath));
+    }
+
+    /// Returns whether the name is `=` in a definition that a dump restores with its empty search
+    /// path. A dump casts the operands wherever it means the `=` of another type.
+    private boolean isEqualityOfDump(List<String> name) {
+        return analysis.context.isFromDump()
+                && analysis.catalog.creationNamespace() == 0
+                && name.getLast().equals("=");
     }
 }

@@ -1,59 +1,45 @@
 package dev.mainstay.sql.ddl.dependency;
 
-import dev.mainstay.sql.analyze.Analyzer;
-import dev.mainstay.sql.analyze.DdlExpressionKind;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogObject;
 import dev.mainstay.sql.catalog.CatalogSnapshot;
 import dev.mainstay.sql.catalog.Collation;
-import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.ExtendedStatistics;
 import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.catalog.ExtensionMembers;
-import dev.mainstay.sql.catalog.Index;
-import dev.mainstay.sql.catalog.Index.Part;
-import dev.mainstay.sql.catalog.PartitionKey;
-import dev.mainstay.sql.catalog.PublicationMember;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.UserOperator;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.ddl.DdlStatement;
-import dev.mainstay.sql.ddl.RelationDraft;
-import dev.mainstay.sql.deparse.Deparser;
-import dev.mainstay.sql.kind.TypeKind;
-import dev.mainstay.sql.query.Expr;
-import dev.mainstay.sql.query.Query;
+import dev.mainstay.sql.ddl.StoredText;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
-import java.util.ArrayList;
+import dev.mainstay.statemachine.mvcc.Key;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 
-/// Keeps stored SQL valid across a rename. The constructor analyzes it with the old names, and
-/// [#finish] writes it with the new ones.
+/// Keeps stored SQL valid across a change of the catalog, such as a rename. The SQL is analyzed in
+/// the catalog before the change, and [#finish] writes it for the catalog after the change.
 public final class StoredSqlRewrite {
 
     private final DdlStatement ddl;
     private final CatalogSnapshot before;
-    private final Map<Integer, Texts> texts = new HashMap<>();
-    private final List<DomainTextRewrite> domains = new ArrayList<>();
-    private final List<RoutineTextRewrite> routines = new ArrayList<>();
-    private final List<PolicyTextRewrite> policies = new ArrayList<>();
+    private final Set<Key> objects = new LinkedHashSet<>();
+    private final Map<StoredText.Place, StoredText.Analyzed> texts = new HashMap<>();
 
-    private final Map<Integer, Expr> rowFilters = new HashMap<>();
-    private final Map<Integer, List<Expr>> statistics = new HashMap<>();
-
-    /// One relation's analyzed SQL, keyed by [Relation.Reference#dependent]. An index's expressions
-    /// come in their order, its predicate last.
-    private record Texts(List<Query> definition, Map<Integer, List<Expr>> expressions) {}
+    /// Prepares for the texts that are then [added][#add].
+    StoredSqlRewrite(DdlStatement ddl, CatalogSnapshot before) {
+        this.ddl = ddl;
+        this.before = before;
+    }
 
     /// @param renamed the relation whose name or columns change
     public StoredSqlRewrite(DdlStatement ddl, int renamed) {
@@ -103,49 +89,39 @@ public final class StoredSqlRewrite {
             int renamed,
             boolean isOfViews,
             Collection<CatalogObject> candidates) {
-        this.ddl = ddl;
-        this.before = ddl.view();
+        this(ddl, ddl.view());
+        for (var object : candidates) {
+            boolean isConcerned = isConcerned(object, renamed, isOfViews);
+            for (var text : StoredText.of(object)) {
+                if (isConcerned || text.isOfPolicy()) {
+                    add(object, text, text.analyze(ddl.analyzer()));
+                }
+            }
+        }
+    }
 
-        for (var object : candidates) {
-            if (object instanceof UserType type
-                    && type.kind() == TypeKind.DOMAIN
-                    && (renamed == 0
-                            || type.references().stream()
-                                    .anyMatch(reference -> reference.object() == renamed)
-                            || namesRowType(type.references(), renamed))) {
-                domains.add(new DomainTextRewrite(type, analyzer()));
-            }
-        }
-        for (var object : candidates) {
-            if (object instanceof Routine routine
-                    && RoutineTextRewrite.concerns(routine)
-                    && (!isOfViews
-                            || namesRelation(routine.references(), renamed)
-                            || namesRowType(routine.references(), renamed))) {
-                routines.add(new RoutineTextRewrite(ddl, routine));
-            }
-        }
-        candidates.forEach(this::readPolicies);
-        candidates.forEach(this::readRowFilter);
-        for (var object : candidates) {
-            if (object instanceof ExtendedStatistics one
-                    && (!isOfViews || namesRowType(one.references(), renamed))) {
-                readStatistics(one);
-            }
-            if (!(object instanceof Relation relation)) {
-                continue;
-            }
-            boolean isConcerned =
-                    renamed == 0
-                            ? !relation.references().isEmpty()
-                            : namesRelation(relation.references(), renamed);
-            boolean isOtherView = relation.definition() != null && relation.oid() != renamed;
-            if ((isConcerned && (!isOfViews || isOtherView))
-                    || (relation.oid() != renamed
-                            && namesRowType(relation.references(), renamed))) {
-                texts.put(relation.oid(), read(relation));
-            }
-        }
+    void add(CatalogObject object, StoredText text, StoredText.Analyzed analyzed) {
+        objects.add(object.key());
+        texts.put(text.place(), analyzed);
+    }
+
+    private boolean isConcerned(CatalogObject object, int renamed, boolean isOfViews) {
+        return switch (object) {
+            case UserType type -> renamed == 0 || names(type.references(), renamed);
+            case Routine routine -> !isOfViews || names(routine.references(), renamed);
+            case ExtendedStatistics one -> !isOfViews || namesRowType(one.references(), renamed);
+            case Relation relation when renamed == 0 -> !relation.references().isEmpty();
+            case Relation relation when relation.oid() == renamed ->
+                    !isOfViews && namesRelation(relation.references(), renamed);
+            case Relation relation when isOfViews && relation.definition() == null ->
+                    namesRowType(relation.references(), renamed);
+            case Relation relation -> names(relation.references(), renamed);
+            default -> true;
+        };
+    }
+
+    private boolean names(List<Relation.Reference> references, int table) {
+        return namesRelation(references, table) || namesRowType(references, table);
     }
 
     /// Returns the objects that may name a relation or its row type.
@@ -179,238 +155,25 @@ public final class StoredSqlRewrite {
         return false;
     }
 
-    private Analyzer analyzer() {
-        return Analyzer.forDefinitions(ddl.analyzer());
-    }
-
-    private void readPolicies(CatalogObject object) {
-        if (object instanceof Relation table && !table.rowSecurity().policies().isEmpty()) {
-            policies.add(new PolicyTextRewrite(table, analyzer()));
-        }
-    }
-
-    private void readRowFilter(CatalogObject object) {
-        if (object instanceof PublicationMember member && member.rowFilter() != null) {
-            var table = Objects.requireNonNull(before.relation(member.object()));
-            rowFilters.put(
-                    member.oid(),
-                    read(member.rowFilter(), table, DdlExpressionKind.PUBLICATION_WHERE));
-        }
-    }
-
-    private void writeRowFilter(int oid, Expr filter) {
-        var member = PublicationMember.find(ddl.view(), oid);
-        if (member != null) {
-            var text = deparser().expression(filter, ddl.view().relation(member.object()));
-            if (!text.equals(member.rowFilter())) {
-                ddl.put(member.withRowFilter(text));
-            }
-        }
-    }
-
-    private void readStatistics(ExtendedStatistics object) {
-        var table = before.relation(object.table());
-        if (table != null) {
-            statistics.put(
-                    object.oid(),
-                    object.expressions().stream()
-                            .map(text -> read(text, table, DdlExpressionKind.STATISTICS))
-                            .toList());
-        }
-    }
-
-    private void writeStatistics(int oid, List<Expr> expressions) {
-        var object = ExtendedStatistics.find(ddl.view(), oid);
-        if (object != null) {
-            var table = ddl.view().relation(object.table());
-            var written =
-                    expressions.stream().map(one -> deparser().expression(one, table)).toList();
-            if (!written.equals(object.expressions())) {
-                ddl.put(object.withExpressions(written));
-            }
-        }
-    }
-
-    private Texts read(Relation relation) {
-        var definition = new ArrayList<Query>();
-        if (relation.definition() != null) {
-            definition.add(analyzer().readView(relation));
-        }
-        var expressions = new HashMap<Integer, List<Expr>>();
-        for (var column : relation.columns()) {
-            var value = column.defaultText();
-            if (value != null) {
-                var kind =
-                        column.isGenerated()
-                                ? DdlExpressionKind.GENERATED
-                                : DdlExpressionKind.DEFAULT;
-                expressions.put(column.number(), List.of(read(value, relation, kind)));
-            }
-        }
-        for (var constraint : relation.constraints()) {
-            var check = constraint.expression();
-            if (check != null) {
-                expressions.put(
-                        constraint.oid(), List.of(read(check, relation, DdlExpressionKind.CHECK)));
-            }
-        }
-        for (var trigger : relation.triggers()) {
-            var condition = trigger.condition();
-            if (condition != null) {
-                var read = analyzer().readTriggerCondition(condition, relation);
-                expressions.put(trigger.oid(), List.of(read));
-            }
-        }
-        relation.indexes().forEach(index -> expressions.put(index.oid(), read(relation, index)));
-        var key = relation.inheritance().key();
-        if (key != null) {
-            expressions.put(
-                    relation.oid(),
-                    key.parts().stream()
-                            .map(Part::expression)
-                            .filter(Objects::nonNull)
-                            .map(text -> read(text, relation, DdlExpressionKind.INDEX))
-                            .toList());
-        }
-        return new Texts(definition, expressions);
-    }
-
-    private List<Expr> read(Relation relation, Index index) {
-        var found = new ArrayList<Expr>();
-        for (var part : index.parts()) {
-            var expression = part.expression();
-            if (expression != null) {
-                found.add(read(expression, relation, DdlExpressionKind.INDEX));
-            }
-        }
-        var predicate = index.predicate();
-        if (predicate != null) {
-            found.add(read(predicate, relation, DdlExpressionKind.INDEX_PREDICATE));
-        }
-        return found;
-    }
-
-    private Expr read(String text, Relation relation, DdlExpressionKind kind) {
-        return analyzer().readForDeparse(text, relation, kind, 0, -1);
-    }
-
-    /// Stores the SQL with the new names.
+    /// Stores the SQL as the present catalog needs it.
     public void finish() {
-        for (var rewrite : domains) {
-            var domain = ddl.view().userType(rewrite.oid());
-            var written = domain == null ? null : rewrite.write(domain, deparser());
-            if (written != null && !written.equals(domain)) {
-                ddl.put(written);
-            }
-        }
-        for (var rewrite : routines) {
-            var routine = ddl.view().routine(rewrite.oid());
-            var written = routine == null ? null : rewrite.write(routine, deparser());
-            if (written != null && !written.equals(routine)) {
-                ddl.put(written);
-            }
-        }
-        policies.forEach(rewrite -> rewrite.write(ddl, deparser()));
-        rowFilters.forEach(this::writeRowFilter);
-        statistics.forEach(this::writeStatistics);
-        texts.forEach((oid, known) -> {
-            var relation = ddl.view().relation(oid);
-            if (relation != null) {
-                var draft = new RelationDraft(relation);
-                write(draft, known);
-                if (!isSame(draft.build(), relation)) {
+        for (var key : objects) {
+            var object = ddl.view().object(key);
+            var written = object == null ? null : StoredText.map(object, this::write);
+            if (written != null) {
+                if (object instanceof Relation relation) {
                     // The SQL keeps its meaning, so readers and writers need not wait.
                     ddl.locks.lock(relation, TableLockMode.SHARE_UPDATE_EXCLUSIVE);
-                    ddl.put(draft.build());
                 }
-            }
-        });
-    }
-
-    private static boolean isSame(Relation now, Relation before) {
-        return now.columns().equals(before.columns())
-                && now.indexes().equals(before.indexes())
-                && now.constraints().equals(before.constraints())
-                && now.triggers().equals(before.triggers())
-                && now.inheritance().equals(before.inheritance())
-                && String.valueOf(now.definition()).equals(String.valueOf(before.definition()));
-    }
-
-    private void write(RelationDraft draft, Texts known) {
-        var deparser = deparser();
-        var relation = draft.build();
-        for (var query : known.definition) {
-            var names = draft.columns.stream().map(Column::name).toList();
-            draft.definition = deparser.query(query, names);
-        }
-        draft.columns.replaceAll(column -> {
-            var value = known.expressions.get(column.number());
-            if (value == null || column.defaultText() == null) {
-                return column;
-            }
-            return column.withDefaultText(deparser.expression(value.getFirst(), relation));
-        });
-        draft.constraints.replaceAll(constraint -> {
-            var check = known.expressions.get(constraint.oid());
-            return check == null
-                    ? constraint
-                    : constraint.withExpression(deparser.expression(check.getFirst(), relation));
-        });
-        draft.triggers.replaceAll(trigger -> {
-            var condition = known.expressions.get(trigger.oid());
-            return condition == null
-                    ? trigger
-                    : trigger.with(
-                            trigger.name(),
-                            deparser.triggerCondition(condition.getFirst(), relation),
-                            trigger.enabled());
-        });
-        writeKey(draft, known.expressions.getOrDefault(draft.oid, List.of()).iterator());
-        draft.indexes.replaceAll(index -> {
-            var written =
-                    known.expressions.getOrDefault(index.oid(), List.of()).stream()
-                            .map(e -> deparser.expression(e, relation))
-                            .toList();
-            return written.isEmpty() ? index : withTexts(index, written);
-        });
-    }
-
-    private void writeKey(RelationDraft draft, Iterator<Expr> expressions) {
-        var key = draft.partitionKey;
-        if (key != null) {
-            draft.partitionKey =
-                    new PartitionKey(
-                            key.strategy(),
-                            key.parts().stream()
-                                    .map(part ->
-                                            part.expression() == null
-                                                    ? part
-                                                    : part.withSource(
-                                                            0,
-                                                            deparser()
-                                                                    .expression(
-                                                                            expressions.next(),
-                                                                            draft.build())))
-                                    .toList());
-        }
-    }
-
-    private Deparser deparser() {
-        return ddl.deparser(before);
-    }
-
-    private static Index withTexts(Index index, List<String> texts) {
-        var parts = new ArrayList<Part>();
-        int next = 0;
-        for (var part : index.parts()) {
-            if (part.expression() == null) {
-                parts.add(part);
-            } else {
-                parts.add(part.withColumn(0).withExpression(texts.get(next)));
-                next++;
+                ddl.put(written);
             }
         }
-        return index.withParts(parts)
-                .withPredicate(index.predicate() == null ? null : texts.getLast());
+    }
+
+    private String write(StoredText text) {
+        var analyzed = texts.get(text.place());
+        return analyzed == null
+                ? text.sql()
+                : text.write(analyzed, ddl.deparser(before), ddl.view());
     }
 }

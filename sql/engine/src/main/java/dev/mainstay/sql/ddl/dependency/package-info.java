@@ -3,8 +3,9 @@
 ///
 /// - Dropping: [DropPlan] finds the dependents, [RemovalLocks] locks them, and [ObjectRemoval]
 ///   removes them.
-/// - Renaming: [StoredSqlRewrite] writes their stored SQL anew, with [DomainTextRewrite],
-///   [RoutineTextRewrite], [PolicyTextRewrite].
+/// - Renaming: [StoredSqlRewrite] writes their stored SQL anew.
+/// - A new cast or overload: [StoredMeanings] keeps what stored SQL means, and compares its
+///   [ResolvedChoices].
 @NullMarked
 package dev.mainstay.sql.ddl.dependency;
 

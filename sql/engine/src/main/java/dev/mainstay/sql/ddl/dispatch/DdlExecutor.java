@@ -6,7 +6,7 @@ import dev.mainstay.sql.ast.Statement;
 import dev.mainstay.sql.ast.TableStmt;
 import dev.mainstay.sql.ddl.DdlContext;
 import dev.mainstay.sql.ddl.DdlRunner;
-import dev.mainstay.sql.ddl.index.FunctionIndexes;
+import dev.mainstay.sql.ddl.dependency.StoredMeanings;
 import dev.mainstay.sql.ddl.index.Reindex;
 import dev.mainstay.sql.ddl.table.OnCommitActions;
 import dev.mainstay.sql.ddl.table.ViewDdl;
@@ -33,9 +33,8 @@ public final class DdlExecutor {
                             case PreparableStmt.UpdateStmt update ->
                                     new CatalogUpdateDdl(ddl).run(update, parameters);
                             default -> {
-                                var before = ddl.view();
                                 long rows = new DdlDispatcher(ddl).run(statement);
-                                new FunctionIndexes(ddl).followCasts(before);
+                                new StoredMeanings(ddl).keep();
                                 yield rows;
                             }
                         });

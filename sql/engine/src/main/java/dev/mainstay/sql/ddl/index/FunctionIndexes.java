@@ -1,11 +1,6 @@
 package dev.mainstay.sql.ddl.index;
 
-import dev.mainstay.sql.analyze.Analyzer;
-import dev.mainstay.sql.analyze.AnalyzerContext;
-import dev.mainstay.sql.analyze.DdlExpressionKind;
 import dev.mainstay.sql.catalog.BuiltInObjects;
-import dev.mainstay.sql.catalog.CatalogSnapshot;
-import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Reference;
@@ -14,9 +9,6 @@ import dev.mainstay.sql.catalog.UserOperator;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.query.Expr;
-import dev.mainstay.sql.type.Formats;
-import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
@@ -24,7 +16,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /// Rebuilds the indexes that call a function whose results may have changed. PostgreSQL leaves that
 /// to the user, and its scans miss rows meanwhile. A change fails if its rebuild does.
@@ -64,38 +55,6 @@ public final class FunctionIndexes {
 
     private Relation table(int oid) {
         return Objects.requireNonNull(ddl.view().relation(oid));
-    }
-
-    /// Rebuilds the indexes whose stored SQL has another meaning since the statement has created or
-    /// dropped a cast. In PostgreSQL such an index keeps the cast that it was created with.
-    public void followCasts(CatalogSnapshot before) {
-        if (List.copyOf(before.objects(CatalogPrefix.CAST))
-                .equals(List.copyOf(ddl.view().objects(CatalogPrefix.CAST)))) {
-            return;
-        }
-        for (var table : List.copyOf(ddl.view().relations())) {
-            if (!hasEntries(table) || !table.equals(before.relation(table.oid()))) {
-                continue;
-            }
-            for (var index : table.indexes()) {
-                if (index.isValid()
-                        && !meaning(index, table, before)
-                                .equals(meaning(index, table, ddl.view()))) {
-                    rebuildIndex(table(table.oid()), index);
-                }
-            }
-        }
-    }
-
-    private static List<Expr> meaning(Index index, Relation table, CatalogView catalog) {
-        return Stream.concat(
-                        index.parts().stream().map(Index.Part::expression),
-                        Stream.ofNullable(index.predicate()))
-                .filter(Objects::nonNull)
-                .map(sql ->
-                        new Analyzer(new AnalyzerContext(catalog, Formats.DEFAULT))
-                                .readExpression(sql, table, DdlExpressionKind.CHECK, 0, -1))
-                .toList();
     }
 
     /// Returns false for a partitioned table, and for a temporary table of another session.

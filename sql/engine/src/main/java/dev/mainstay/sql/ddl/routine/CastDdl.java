@@ -11,7 +11,6 @@ import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.CastCatalog;
-import dev.mainstay.sql.function.NewerCast;
 import dev.mainstay.sql.function.Procedure;
 import dev.mainstay.sql.kind.CastMethod;
 import dev.mainstay.sql.kind.RoutineKind;
@@ -61,19 +60,16 @@ public final class CastDdl {
         if (CastCatalog.withoutNewer(ddl.view(), source.oid(), target.oid()) != null) {
             throw SqlErrors.duplicateObject(describe(source, target) + " already exists");
         }
-        var newer = NewerCast.find(source.oid(), target.oid());
-        if (newer != null && !ddl.view().mentioning(newer.oid()).isEmpty()) {
-            throw SqlErrors.duplicateObject(describe(source, target) + " already exists")
-                    .withDetail("A view, an index or another definition uses the built-in cast.");
-        }
-        ddl.put(
+        var cast =
                 new UserCast(
                         ddl.newOid(),
                         source.oid(),
                         target.oid(),
                         function == null ? 0 : function.oid(),
                         statement.context(),
-                        statement.method()));
+                        statement.method());
+        ddl.locks.lockNew(cast);
+        ddl.put(cast);
     }
 
     private PgType type(ObjectWithArgs types, int index) {

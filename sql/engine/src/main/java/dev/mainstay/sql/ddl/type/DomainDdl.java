@@ -1,16 +1,17 @@
 package dev.mainstay.sql.ddl.type;
 
-import dev.mainstay.sql.analyze.Analyzer;
 import dev.mainstay.sql.analyze.DdlExpressionKind;
 import dev.mainstay.sql.analyze.TypeResolver;
 import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.ObjectStmt.AlterDomainStmt;
 import dev.mainstay.sql.ast.ObjectStmt.CreateDomainStmt;
 import dev.mainstay.sql.ast.TableElement.Constraint;
+import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.NotNull;
 import dev.mainstay.sql.catalog.NotNullConstraint;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Relation.Reference;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.catalog.UserType.Check;
 import dev.mainstay.sql.ddl.ColumnTypes;
@@ -18,7 +19,7 @@ import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.GeneratedNames;
 import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.ddl.StoredSqlWriter;
-import dev.mainstay.sql.ddl.dependency.DomainTextRewrite;
+import dev.mainstay.sql.ddl.StoredText;
 import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
@@ -93,8 +94,16 @@ public final class DomainDdl {
 
     /// Stores a domain that has a new default or check, with the objects that their SQL names.
     private void store(UserType domain) {
-        var rewrite = new DomainTextRewrite(domain, new Analyzer(ddl.analyzer()));
-        ddl.put(domain.withReferences(rewrite.references(domain, ddl.view())));
+        var references = new ArrayList<Reference>();
+        for (var text : StoredText.of(domain)) {
+            boolean isCheck = text.place().part().catalog() == BuiltInObjects.CLASS_CONSTRAINT;
+            for (var value : text.analyze(ddl.analyzer()).expressions()) {
+                references.addAll(
+                        new StoredSqlWriter.Stored(text.sql(), value, ddl.view())
+                                .references(isCheck ? text.place().part().object() : 0, 0));
+            }
+        }
+        ddl.put(domain.withReferences(references));
     }
 
     /// The constraints of a domain definition.
