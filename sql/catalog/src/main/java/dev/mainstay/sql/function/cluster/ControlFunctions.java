@@ -25,8 +25,8 @@ public final class ControlFunctions {
 
     private static final long SEGMENT = 16 << 20;
 
-    /// Transaction ids never wrap around here, so none ages. Smaller ids are PostgreSQL's special
-    /// ids for frozen transactions.
+    /// The `relfrozenxid` of all tables, which never ages because nothing needs freezing. Smaller
+    /// ids are PostgreSQL's special ids for frozen transactions.
     private static final long FIRST_NORMAL = 3;
 
     private static final int DEFAULT_TABLESPACE = 1663;
@@ -44,7 +44,7 @@ public final class ControlFunctions {
                 .rows("pg_ls_tmpdir_noargs", (call, _) -> tempFiles(call, DEFAULT_TABLESPACE))
                 .rows("pg_ls_tmpdir_1arg", (call, a) -> tempFiles(call, (long) value(a[0])))
                 .rows("pg_ls_archive_statusdir", (_, _) -> NOTHING.iterator())
-                .one("xid_age", (_, id) -> (long) value(id) < FIRST_NORMAL ? Integer.MAX_VALUE : 0)
+                .one("xid_age", (call, id) -> age(call, (long) value(id)))
                 .one("mxid_age", (_, _) -> 0)
                 .one("pg_walfile_name", (call, lsn) -> fileName(call, lsn))
                 .one(
@@ -54,6 +54,15 @@ public final class ControlFunctions {
                                         .add(Oids.TEXT, fileName(call, lsn))
                                         .add(Oids.INT4, (int) ((long) value(lsn) % SEGMENT))
                                         .end());
+    }
+
+    /// Returns the commits since a row's `xmin`, which is the revision that wrote the row.
+    private static int age(CallSite call, long id) {
+        if (id <= FIRST_NORMAL) {
+            return id < FIRST_NORMAL ? Integer.MAX_VALUE : 0;
+        }
+        var view = call.env().session().current().transaction().snapshots().view();
+        return (int) (view.position().revision() + 1 - id);
     }
 
     private static Iterator<@Nullable Object> logFiles(CallSite call) {
