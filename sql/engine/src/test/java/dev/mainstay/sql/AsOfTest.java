@@ -300,7 +300,7 @@ class AsOfTest {
                         + " select, history on t to gone");
         run(
                 "create table d (a int); alter table d owner to owner; grant select, history on d"
-                    + " to late");
+                        + " to late");
         run("create view wide as select k from t");
         run("create function f() returns int security definer language sql as 'select 1'");
         var point = now();
@@ -397,6 +397,22 @@ class AsOfTest {
         assertThat(as("app", count)).startsWith("! 42501");
         run("alter default privileges grant history on tables to app; create table later ()");
         assertThat(ask("select has_table_privilege('app', 'later', 'history')")).isEqualTo("t");
+    }
+
+    @Test
+    void theChangesOfADroppedTable_needItsLastGrants() {
+        run(
+                "create role app; create role gone; create table d (a int); grant select, history"
+                    + " on d to gone");
+        var changes =
+                "select new_values from ha.changes('%s') where operation = 'INSERT'"
+                        .formatted(ask("select ha.snapshot_lsn()"));
+        run("insert into d values (1)");
+        run("revoke all on d from gone; grant select, history on d to app");
+        run("drop table d");
+
+        assertThat(as("gone", changes)).isEmpty();
+        assertThat(as("app", changes)).isEqualTo("{1}");
     }
 
     @Test

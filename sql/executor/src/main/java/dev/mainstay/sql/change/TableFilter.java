@@ -3,16 +3,20 @@ package dev.mainstay.sql.change;
 import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.access.RolePrivileges;
 import dev.mainstay.sql.analyze.RegTypeNames;
+import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.ColumnMap;
+import dev.mainstay.sql.catalog.Grants;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.PastCatalog;
 import dev.mainstay.sql.catalog.PastTable;
+import dev.mainstay.sql.catalog.Privileges;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.function.Env;
+import dev.mainstay.sql.kind.AclKind;
 import dev.mainstay.sql.kind.AclPrivilege;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.row.EtcdRows;
@@ -44,6 +48,9 @@ final class TableFilter {
     private final CatalogView present;
     private final int user;
     private final @Nullable Set<Name> names;
+
+    /// The owner and the grants of each table that the statement's catalog lacks.
+    private final Map<Integer, RolePrivileges.Target> lastGrants = new HashMap<>();
 
     /// The policies for the version of each table that was read last.
     private final Map<Integer, Policies> policies = new HashMap<>();
@@ -180,23 +187,37 @@ final class TableFilter {
         }
     }
 
-    /// Checks a privilege by today's grants, or for a dropped table by those at the time of the
-    /// change.
+    /// Checks a privilege by today's roles and grants, or by the last grants of a dropped table.
     private boolean has(AclPrivilege privilege, Relation table, CatalogView then) {
         var role = present.role(user);
         if (role == null || role.isSuperuser()) {
             return role != null;
         }
         var today = present.relation(table.oid());
-        var catalog = today == null ? then : present;
-
-        var schema = catalog.namespace(table.namespace());
-        return new RolePrivileges(catalog, role)
-                        .has(
-                                RolePrivileges.table(today == null ? table : today, 0),
-                                privilege,
-                                false)
+        var target =
+                today == null
+                        ? lastGrants.computeIfAbsent(table.oid(), _ -> lastGrants(table))
+                        : RolePrivileges.table(today, 0);
+        int namespace = (today == null ? table : today).namespace();
+        var catalog = present.namespace(namespace) == null ? then : present;
+        var schema = catalog.namespace(namespace);
+        return new RolePrivileges(present, role).has(target, privilege, false)
                 && schema != null
                 && AccessControl.mayUse(catalog, user, schema);
+    }
+
+    private RolePrivileges.Target lastGrants(Relation table) {
+        int owner = latest(table).owner();
+        var initial =
+                new Grants(
+                        BuiltInObjects.CLASS_RELATION,
+                        table.oid(),
+                        0,
+                        Privileges.defaults(AclKind.RELATION, owner));
+        try (var view = store.open()) {
+            var last = (Grants) PastCatalog.last(view, present.databaseOid(), initial);
+            return new RolePrivileges.Target(
+                    last.catalog(), table.oid(), 0, AclKind.RELATION, owner, last.list());
+        }
     }
 }
