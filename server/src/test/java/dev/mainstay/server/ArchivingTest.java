@@ -1,6 +1,7 @@
 package dev.mainstay.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.consensus.Bootstrap;
 import dev.mainstay.server.archive.folder.ArchiveFolder;
@@ -282,15 +283,15 @@ class ArchivingTest implements RecoveryProgress {
 
     @Test
     @Tag("long")
-    void aDirectoryWithoutAParent_getsTheLog_butHealthWarnsUntilItIsConfirmed() throws Exception {
+    void aDirectoryWithoutAParent_isRefused() throws Exception {
         var node = configure("n0");
-        found("file://" + folder.resolve("bakup/db"), node);
-        await(node, "select status <> 'ok' and detail like '%may be mistyped%' from ha.health");
-        Files.delete(folder.resolve("bakup/mainstay-unconfirmed"));
-        await(node, "select detail not like '%archiv%' from ha.health");
+        var url = "file://" + folder.resolve("db");
+        found(url, node);
 
-        assertThat(node.warning("alter system set ha.archive = 'file://" + folder + "/a/b'"))
-                .contains("will be created, but its path may be mistyped");
+        assertThatThrownBy(
+                        () -> node.sql("alter system set ha.archive = 'file://" + folder + "/a/b'"))
+                .hasMessageContaining("mount or create it");
+        assertThat(node.sql("show ha.archive")).isEqualTo(url);
     }
 
     @Test

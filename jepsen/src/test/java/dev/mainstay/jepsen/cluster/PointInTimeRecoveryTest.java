@@ -279,6 +279,7 @@ class PointInTimeRecoveryTest {
         try {
             return mainstay(
                     "restore",
+                    "--copy",
                     "--target-index",
                     Long.toString(index),
                     "--config",

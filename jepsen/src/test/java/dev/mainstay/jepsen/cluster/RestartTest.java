@@ -62,7 +62,7 @@ class RestartTest {
         killAll();
         var restored = ServerProcess.create(folder.resolve("restored"), 1).getFirst();
         nodes.add(restored);
-        restored.run("restore", backup);
+        restored.run("restore", backup, "--replace");
         restored.start();
         restored.awaitNumbers(numbers);
     }
@@ -176,7 +176,7 @@ class RestartTest {
         // Each of two voters has every commit.
         var first = nodes.getFirst();
         var second = nodes.getLast();
-        first.run("recover", "--yes");
+        first.run("recover", "--yes", "--replace");
         first.start();
         first.write(2);
         second.loseDisk();

@@ -56,8 +56,7 @@ class ReturningNodesTest {
     }
 
     @Test
-    void aRestoreAtAMembersAddress_stopsTheOldNodes_unlessTheyHaveServedAllAlong()
-            throws IOException {
+    void aRestoreAtAMembersAddress_stopsTheOldNodes_unlessItIsACopy() throws IOException {
         var nodes = nodes("origin", 3);
         for (var node : nodes) {
             node.configure(setting("cluster.peers", nodes));
@@ -74,7 +73,7 @@ class ReturningNodesTest {
         restored.loseDisk();
 
         var copy = nodes("copy", 1).getFirst();
-        copy.run("restore", backup);
+        copy.run("restore", backup, "--copy");
         copy.start();
         copy.write(9);
         for (var node : old) {
@@ -88,18 +87,13 @@ class ReturningNodesTest {
 
         // The two clusters share neither a certificate authority nor a list of peers.
         restored.configure();
-        restored.run("restore", backup, "--tls");
+        restored.run("restore", backup, "--replace", "--tls");
         restored.start();
         restored.write(3);
         restored.awaitNumbers("1,3");
-        var warning = "a restored copy of this cluster runs at " + restored.grpcAddress();
-        first.awaitSql("SELECT detail FROM ha.health", ".*" + warning + ".*");
-        first.kill();
-        first.start();
-        first.awaitJournal(warning);
-        first.write(2);
-
-        old.forEach(ServerProcess::kill);
+        for (var node : old) {
+            node.awaitExit(REPLACED + restored.grpcAddress());
+        }
         for (var node : old) {
             assertStaysDown(node, restored);
         }
@@ -114,7 +108,7 @@ class ReturningNodesTest {
 
         // The commits that the restore has lost can still be read.
         first.move();
-        first.run("recover", "--yes");
+        first.run("recover", "--yes", "--copy");
         first.start();
         first.awaitNumbers("1,2");
     }
@@ -138,13 +132,9 @@ class ReturningNodesTest {
         other.run("restore", "--archive", url, "--copy");
         other.start();
         other.awaitSql("SELECT timeline FROM ha.recovery_window", ".*-trial");
-        other.loseDisk();
-        other.run("restore", "--archive", url);
-        other.start();
         other.write(9);
         other.kill();
-        assertThat(other.attempt("recover", "--yes").out())
-                .contains("--replace would also fence", "recovered;");
+        assertThat(other.attempt("recover", "--yes").err()).contains("--replace", "--copy");
         assertThat(archive.resolve("epochs")).doesNotExist();
         other.loseDisk();
         old.kill();
@@ -166,7 +156,7 @@ class ReturningNodesTest {
 
         // The commits of the fenced cluster can be read beside its successor.
         other.kill();
-        other.run("recover", "--yes");
+        other.run("recover", "--yes", "--copy");
         other.start();
         other.write(5);
         other.awaitNumbers("1,3,5");
@@ -174,7 +164,7 @@ class ReturningNodesTest {
     }
 
     @Test
-    void aReplacingRecovery_needsNoArchive_andAPlainOneOutlivesALostArchive() throws IOException {
+    void aReplacingRecovery_needsNoArchive_andAForcedOneOutlivesALostArchive() throws IOException {
         var node = nodes("host", 1).getFirst();
         node.start("--init");
         node.write(1);
@@ -188,9 +178,8 @@ class ReturningNodesTest {
 
         Files.move(node.directory().resolve("before-recovery"), folder.resolve("kept"));
         Files.move(archive, folder.resolve("lost"));
-        assertThat(node.attempt("recover", "--yes", "--replace").err())
-                .contains("leave out --replace");
-        node.run("recover", "--yes");
+        assertThat(node.attempt("recover", "--yes", "--replace").err()).contains("add --force");
+        node.run("recover", "--yes", "--replace", "--force");
         node.start();
         node.write(2);
         node.awaitNumbers("1,2");
@@ -216,7 +205,7 @@ class ReturningNodesTest {
             other.run("backup", backup);
             other.loseDisk();
             other.configure(setting("cluster.peers", nodes), line);
-            other.run("restore", backup);
+            other.run("restore", backup, "--replace");
             other.start();
             other.awaitNumbers("9");
         }
@@ -247,7 +236,7 @@ class ReturningNodesTest {
         for (var node : easts) {
             node.configure(setting("cluster.peers", easts));
         }
-        restored.run("restore", backup, "--tls");
+        restored.run("restore", backup, "--replace", "--tls");
         restored.start();
         restored.write(2);
         assertStaysDown(old, restored);
@@ -278,7 +267,7 @@ class ReturningNodesTest {
         west.kill();
 
         var kept = Files.move(west.directory(), folder.resolve("kept"));
-        west.run("restore", backup);
+        west.run("restore", backup, "--copy");
         west.start();
         west.awaitNumbers("1");
         east.start();
@@ -286,7 +275,7 @@ class ReturningNodesTest {
 
         west.loseDisk();
         Files.move(kept, west.directory());
-        west.run("recover", "--yes");
+        west.run("recover", "--yes", "--replace");
         west.start();
         east.awaitExit(REPLACED + west.grpcAddress());
     }

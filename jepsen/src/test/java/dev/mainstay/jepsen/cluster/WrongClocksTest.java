@@ -140,6 +140,7 @@ class WrongClocksTest {
                 List.of(
                         program.toString(),
                         "restore",
+                        "--copy",
                         "--archive",
                         url(),
                         "--target-time",

@@ -88,7 +88,7 @@ final class FinalChecks {
         var spare = sites.spare();
         spare.install(unpacked);
         spare.addSetting("archive.trial = true");
-        spare.command("restore", "--archive", Sites.ARCHIVE);
+        spare.command("restore", "--copy", "--archive", Sites.ARCHIVE);
         spare.start();
         sites.awaitMembers(spare, 1);
         checkNode("the restored cluster", spare, digests);

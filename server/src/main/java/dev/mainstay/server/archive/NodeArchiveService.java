@@ -4,7 +4,6 @@ import com.google.common.base.Strings;
 import dev.mainstay.server.archive.folder.ArchiveFolder;
 import dev.mainstay.server.archive.folder.Lineage;
 import dev.mainstay.server.archive.store.ArchiveFiles;
-import dev.mainstay.server.archive.store.MistypedDirectory;
 import dev.mainstay.server.config.ArchiveAccess;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.sql.error.BlockingCalls;
@@ -102,14 +101,18 @@ final class NodeArchiveService implements ArchiveService {
     }
 
     @Override
-    public String checkDirectory(String path) {
+    public void checkDirectory(String path) throws IOException {
         try {
             var directory = Path.of(path);
-            return await(() -> MistypedDirectory.warning(directory), CHECK_MAX);
-        } catch (IOException e) {
-            return "directory \"%s\" cannot be checked: %s".formatted(path, e.getMessage());
+            var _ =
+                    await(
+                            () -> {
+                                ArchiveFiles.checkDirectory(directory);
+                                return directory;
+                            },
+                            CHECK_MAX);
         } catch (InvalidPathException e) {
-            return "archiving fails: " + e.getMessage();
+            throw new IOException(e.getMessage(), e);
         }
     }
 

@@ -35,7 +35,7 @@ public interface InitialState {
 
     /// Returns the state in a file that [BackupSource] reads.
     static InitialState ofBackup(Path file) {
-        return ofBackup(file, NextEpoch.ofNewDatabase(Epoch.Cause.RESTORE));
+        return ofBackup(file, NextEpoch.ofNewDatabase(Epoch.Cause.COPY));
     }
 
     /// @param next is not asked for a snapshot of etcd, which has no history

@@ -161,6 +161,10 @@ final class RestoreCommand implements Callable<Integer> {
     public Integer call()
             throws CommandFailure, BadConfig, StartRefused, IOException, InterruptedException {
         var asked = target == null ? new Target() : target;
+        // A local cluster is a trial, and a check creates nothing.
+        if (asked.config == null) {
+            intent.defaultToCopy();
+        }
         if ((file == null) == (archive.url == null)) {
             throw new CommandFailure("name either a backup FILE or an --archive URL");
         }
@@ -267,11 +271,6 @@ final class RestoreCommand implements Callable<Integer> {
                                                 .memberCa(),
                                         configFile));
             }
-        }
-        if (!intent.isDeclared() && archive.url != null && !config.archive().isTrial()) {
-            Terminal.print(
-                    "The original is not fenced. A restore with --replace fences it, and one with"
-                            + " --copy runs beside it.");
         }
         Terminal.print("restored; start it with: mainstay server --config " + configFile);
     }

@@ -25,11 +25,11 @@ public record Epoch(
         PROMOTION,
         /// `site resume --force`, by which a fenced primary takes its database back.
         RESUMPTION,
-        /// `recover`, whose epoch is claimed only with `--replace`.
+        /// `recover --replace`.
         RECOVERY,
         /// `restore --replace`.
         REPLACEMENT,
-        /// A restore whose operator has not said what it is for.
+        /// A restore of a release up to 0.5 whose operator has not said what it is for.
         RESTORE,
         COPY;
 

@@ -105,6 +105,17 @@ class CliTest {
         System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
         try {
             assertThat(run("restore", backup.toString(), "--config", config.toString(), "--tls"))
+                    .as("without --copy or --replace")
+                    .isOne();
+            assertThat(folder.resolve("data")).doesNotExist();
+            assertThat(
+                            run(
+                                    "restore",
+                                    backup.toString(),
+                                    "--copy",
+                                    "--config",
+                                    config.toString(),
+                                    "--tls"))
                     .isZero();
         } finally {
             System.setOut(before);

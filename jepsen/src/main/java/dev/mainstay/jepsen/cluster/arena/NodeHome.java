@@ -124,7 +124,9 @@ final class NodeHome {
 
     /// Fills the data directory by `mainstay restore`.
     void restore(List<String> arguments) throws IOException {
-        var words = new ArrayList<>(List.of("restore", "--config", configuration().toString()));
+        var words =
+                new ArrayList<>(
+                        List.of("restore", "--copy", "--config", configuration().toString()));
         words.addAll(arguments);
         var _ = launch.run(jvmOptions(), words);
     }

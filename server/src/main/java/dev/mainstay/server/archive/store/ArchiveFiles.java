@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HexFormat;
@@ -119,6 +120,15 @@ public final class ArchiveFiles implements AutoCloseable {
     /// Returns whether the archive is a directory, which looks empty while it is not mounted.
     public boolean isDirectory() {
         return url.bucket() == null;
+    }
+
+    /// Throws if an archive cannot begin in this directory, which may be mistyped or not mounted.
+    public static void checkDirectory(Path directory) throws IOException {
+        MountTable.ofThisHost().requireMounted(directory);
+        var parent = directory.getParent();
+        if (parent != null && !Files.isDirectory(parent)) {
+            throw new IOException("there is no directory " + parent + ": mount or create it");
+        }
     }
 
     /// Returns why the archive is unlikely to last although it can be written; empty if there is no

@@ -24,7 +24,7 @@ import java.util.TreeMap;
 ///
 /// A directory that is missing may be mistyped or not mounted, and files written in its place would
 /// be lost with this host. So only a file directly in a top folder creates that folder and the
-/// root, and only after [MountTable] and [MistypedDirectory] have judged the path.
+/// root, but never the root's parent, and only after [MountTable] has judged the path.
 sealed class DirectoryStore implements ObjectStore permits TimedDirectoryStore {
     /// The folder of unfinished files, within each top folder.
     private static final String UNFINISHED = "tmp";
@@ -52,9 +52,6 @@ sealed class DirectoryStore implements ObjectStore permits TimedDirectoryStore {
         var top = root.resolve(name.substring(0, name.indexOf('/')));
         if (folder.equals(top) && !Files.isDirectory(top)) {
             MountTable.ofThisHost().requireMounted(root);
-            if (!Files.isDirectory(root)) {
-                MistypedDirectory.createIfDoubtful(root);
-            }
             create(root);
             create(top);
         }
@@ -98,8 +95,7 @@ sealed class DirectoryStore implements ObjectStore permits TimedDirectoryStore {
 
     @Override
     public String risk(Path data) throws IOException {
-        var risk = MountTable.ofThisHost().risk(root, data);
-        return risk.isEmpty() ? MistypedDirectory.risk(root) : risk;
+        return MountTable.ofThisHost().risk(root, data);
     }
 
     /// Creates a directory if it is missing, but not its parent.

@@ -35,42 +35,58 @@ public final class IntentOptions {
                             + " through the archive.")
     private boolean isReplacement;
 
-    public boolean isDeclared() {
-        return isCopy || isReplacement;
-    }
+    @Option(
+            names = "--force",
+            description =
+                    "With --replace: go on if the archive is lost or read-only. Keep the old nodes"
+                            + " stopped, because nothing may fence them.")
+    private boolean isForced;
 
     public boolean isReplacement() {
         return isReplacement;
     }
 
-    /// Refuses options that contradict each other or the node's settings.
+    /// Refuses options that are missing, or contradict each other or the node's settings.
     public void check(ArchiveAccess access) throws CommandFailure {
+        if (!isCopy && !isReplacement) {
+            throw new CommandFailure(
+                    "say what the new cluster is for: --replace takes the original's place and"
+                            + " stops it, and --copy runs beside it");
+        }
         if (isReplacement && (isCopy || access.isTrial())) {
             throw new CommandFailure(
                     "--replace cannot be combined with "
                             + (isCopy ? "--copy" : "archive.trial = true"));
         }
+        if (isForced && isCopy) {
+            throw new CommandFailure("--force needs --replace");
+        }
+    }
+
+    /// Makes the new cluster a copy, unless the operator has asked for a replacement.
+    public void defaultToCopy() {
+        isCopy |= !isReplacement;
     }
 
     /// @param url the archive that is restored; null for a backup, whose state names its archive
     /// @param node where the new cluster will run, for messages
     public NextEpoch ofRestore(@Nullable String url, ArchiveAccess access, String node)
             throws CommandFailure {
-        check(access);
-        return isReplacement
-                ? new Takeover(Cause.REPLACEMENT, url, access, node)
-                : NextEpoch.ofNewDatabase(isCopy ? Cause.COPY : Cause.RESTORE);
+        return next(new Takeover(Cause.REPLACEMENT, url, access, node, isForced));
     }
 
     NextEpoch ofRecovery(ArchiveAccess access, String node) throws CommandFailure {
-        check(access);
-        return isReplacement
-                ? new Takeover(Cause.RECOVERY, null, access, node)
-                : NextEpoch.ofNewDatabase(isCopy ? Cause.COPY : Cause.RECOVERY);
+        return next(new Takeover(Cause.RECOVERY, null, access, node, isForced));
+    }
+
+    private NextEpoch next(Takeover takeover) throws CommandFailure {
+        check(takeover.access);
+        return isCopy ? NextEpoch.ofNewDatabase(Cause.COPY) : takeover;
     }
 
     /// Continues the state's database in its next epoch, which is claimed if there is an archive.
-    private record Takeover(Cause cause, @Nullable String url, ArchiveAccess access, String node)
+    private record Takeover(
+            Cause cause, @Nullable String url, ArchiveAccess access, String node, boolean isForced)
             implements NextEpoch {
 
         @Override
@@ -86,6 +102,10 @@ public final class IntentOptions {
                             0,
                             node);
             var claim = claim(url == null ? ArchiveFork.url(state) : url, parent, own, wanted);
+            if (claim == null) {
+                // The state may be older than the claims, which would later fence the new cluster.
+                return NextEpoch.ofNewDatabase(cause).after(state, parent);
+            }
             return own.withDatabase(own.databaseId(parent))
                     .then(
                             new Epoch(
@@ -98,8 +118,9 @@ public final class IntentOptions {
                                     0));
         }
 
-        private EpochClaim claim(String archive, long parent, Epochs own, EpochClaim wanted)
-                throws IOException {
+        /// Returns null if the archive cannot be used, and the operator has accepted that.
+        private @Nullable EpochClaim claim(
+                String archive, long parent, Epochs own, EpochClaim wanted) throws IOException {
             if (archive.isEmpty()) {
                 Terminal.print(
                         "The data name no archive, so only old nodes that reach the new cluster"
@@ -129,9 +150,14 @@ public final class IntentOptions {
                                 .formatted(e.getMessage()),
                         e);
             } catch (IOException e) {
-                // The state may be older than the claims, which would later fence the new cluster.
+                if (isForced) {
+                    Terminal.print(
+                            "Cannot claim an epoch: %s. Only old nodes that reach the new cluster will stop."
+                                    .formatted(FileErrors.of(e)));
+                    return null;
+                }
                 throw new IOException(
-                        "cannot claim an epoch: %s. If the archive is lost or read-only, leave out --replace, and keep the old nodes stopped"
+                        "cannot claim an epoch: %s. If the archive is lost or read-only, add --force, and keep the old nodes stopped"
                                 .formatted(FileErrors.of(e)),
                         e);
             }

@@ -87,12 +87,6 @@ public final class RecoverCommand implements Callable<Integer> {
                             intent.ofRecovery(config.archive(), self.grpcAddress()),
                             survivor -> {
                                 explain(config.name(), survivor);
-                                if (!intent.isDeclared() && !config.archive().isTrial()) {
-                                    Terminal.print(
-                                            "Only old nodes that reach the new cluster will stop:"
-                                                    + " --replace would also fence the old cluster"
-                                                    + " through the archive.");
-                                }
                                 return isAgreed || isConfirmed();
                             });
             // The authority's keys may have been lost with the other members.

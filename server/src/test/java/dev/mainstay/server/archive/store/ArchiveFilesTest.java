@@ -229,27 +229,14 @@ class ArchiveFilesTest {
     }
 
     @Test
-    void aDirectory_oneTypingErrorAwayFromAnEmptyOne_isARisk() throws IOException {
-        var meant = Files.createDirectory(folder.resolve("backups"));
-        for (var typed : List.of("bakcups", "Backups", "backupss", "backup")) {
-            assertThat(MistypedDirectory.warning(folder.resolve(typed))).endsWith("to " + meant);
-            assertThat(begin(typed)).contains("very close to " + meant);
-        }
-        assertThat(MistypedDirectory.warning(meant)).isEmpty();
-        assertThat(MistypedDirectory.warning(folder.resolve("another"))).endsWith("be created");
-        for (var sound : List.of("another", "backups", "backups2")) {
-            assertThat(begin(sound)).isEmpty();
-        }
-    }
+    void aDirectory_isCreated_butNotItsParent() throws IOException {
+        assertThatThrownBy(() -> begin("bakup/db")).hasMessageContaining("mount or create it");
+        assertThatThrownBy(() -> ArchiveFiles.checkDirectory(folder.resolve("bakup/db")))
+                .hasMessageContaining("mount or create it");
+        assertThat(folder.resolve("bakup")).doesNotExist();
 
-    @Test
-    void aDirectory_withoutAParent_isARisk_untilTheOperatorConfirmsIt() throws IOException {
-        var marker = folder.resolve("bakup/mainstay-unconfirmed");
-        for (var typed : List.of("bakup/a/db", "bakup/other")) {
-            assertThat(begin(typed)).contains("not mounted", "delete " + marker);
-        }
-        Files.delete(marker);
-        assertThat(begin("bakup/a/db")).isEmpty();
+        ArchiveFiles.checkDirectory(folder.resolve("backups"));
+        assertThat(begin("backups")).isEmpty();
     }
 
     /// Begins a timeline, and returns the archive's risk.

@@ -15,9 +15,8 @@ public interface ArchiveService {
     /// there is no archive.
     List<String> problems();
 
-    /// Returns a warning if this node lacks the directory that `ha.archive` is about to name, and
-    /// otherwise an empty text.
-    String checkDirectory(String path);
+    /// Throws if this node cannot use the directory that `ha.archive` is about to name.
+    void checkDirectory(String path) throws IOException;
 
     /// Reads from the archive what can be restored, newest window first.
     ///

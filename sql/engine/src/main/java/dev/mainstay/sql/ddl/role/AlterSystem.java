@@ -15,6 +15,7 @@ import dev.mainstay.sql.setting.SettingList;
 import dev.mainstay.sql.setting.SettingRules;
 import dev.mainstay.sql.setting.StandbyNames;
 import dev.mainstay.statemachine.Feature;
+import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -72,7 +73,7 @@ public final class AlterSystem {
         if (name != null && name.equalsIgnoreCase(STANDBY_NAMES)) {
             warnOfUnknownMembers(statement);
         } else if (name != null && name.equalsIgnoreCase("ha.archive")) {
-            warnOfMissingDirectory(statement);
+            checkDirectory(statement);
         }
     }
 
@@ -135,8 +136,8 @@ public final class AlterSystem {
         }
     }
 
-    /// Warns of an archive's directory that this node lacks, which may be mistyped or not mounted.
-    private void warnOfMissingDirectory(VariableSetStmt statement) {
+    /// Refuses an archive's directory that may be mistyped or not mounted.
+    private void checkDirectory(VariableSetStmt statement) {
         var archive = ddl.context.env().engine().cluster().archive();
         if (archive == null
                 || statement.args().size() != 1
@@ -144,9 +145,13 @@ public final class AlterSystem {
                 || !String.valueOf(value.text()).startsWith("file:")) {
             return;
         }
-        var warning = archive.checkDirectory(ArchiveUrl.parse(String.valueOf(value.text())).path());
-        if (!warning.isEmpty()) {
-            ddl.warn(SqlState.WARNING, warning);
+        var path = ArchiveUrl.parse(String.valueOf(value.text())).path();
+        try {
+            archive.checkDirectory(path);
+        } catch (IOException e) {
+            throw new SqlException(
+                    SqlState.UNDEFINED_FILE,
+                    "cannot archive to \"%s\": %s".formatted(path, e.getMessage()));
         }
     }
 
