@@ -123,26 +123,6 @@ class ReleasedSqlTest {
     }
 
     @Test
-    void revokeGrantedByAMissingRole_warns_andEndsOnlyAMembershipOfPostgres15() {
-        run(
-                """
-                create role staff; create role ann; create role bob;
-                grant staff to ann; grant staff to bob with inherit true
-                """);
-        assertThat(warnings("revoke staff from ann, bob granted by gone"))
-                .containsExactly(
-                        "role \"gone\" does not exist",
-                        "role \"bob\" has not been granted membership in role \"staff\" by role"
-                                + " \"gone\"");
-        assertThat(
-                        run(
-                                "select member::regrole from pg_auth_members where roleid ="
-                                        + " 'staff'::regrole"))
-                .containsExactly("bob");
-        assertThat(client.ask(session, "grant staff to ann granted by gone")).startsWith("! 42704");
-    }
-
-    @Test
     void xml_mayStandInABody_andIsRefusedWhenItRuns() {
         for (var query :
                 List.of(

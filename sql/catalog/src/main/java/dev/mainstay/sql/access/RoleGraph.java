@@ -103,6 +103,11 @@ public final class RoleGraph {
         return groups(new Walk(role, Option.NONE)).contains(group);
     }
 
+    /// Returns a role, and all groups of which it is a direct or indirect member.
+    public List<Integer> withGroups(int role) {
+        return Arrays.stream(groups(new Walk(role, Option.NONE)).inOrder).boxed().toList();
+    }
+
     boolean canSetRole(int role, int group) {
         return groups(new Walk(role, Option.SET)).contains(group);
     }

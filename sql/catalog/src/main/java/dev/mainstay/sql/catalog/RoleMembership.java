@@ -2,6 +2,8 @@ package dev.mainstay.sql.catalog;
 
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
+import java.util.ArrayDeque;
+import java.util.HashSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -100,6 +102,40 @@ public record RoleMembership(
         }
         var known = catalog.role(member);
         return known == null || known.inherits();
+    }
+
+    /// Returns the grantor in the shape of PostgreSQL 18. pg_dumpall fails unless a chain of ADMIN
+    /// options leads from each grantor to the first superuser. Any other grant, such as one by a
+    /// role with CREATEROLE, shows as that superuser's.
+    public int shownGrantor(CatalogView catalog) {
+        var known = catalog.role(grantor);
+        boolean isChained =
+                known != null
+                        && !known.isSuperuser()
+                        && !adminGrants(grantor, catalog).isEmpty()
+                        && !(isAdmin && isCircular(catalog));
+        return isChained ? grantor : BuiltInObjects.SUPERUSER;
+    }
+
+    /// Returns whether the member has itself given the grantor its ADMIN option, directly or
+    /// through other members.
+    private boolean isCircular(CatalogView catalog) {
+        var seen = new HashSet<Integer>();
+        var open = new ArrayDeque<>(List.of(grantor));
+        while (!open.isEmpty()) {
+            int next = open.pop();
+            if (seen.add(next)) {
+                adminGrants(next, catalog).forEach(one -> open.push(one.grantor()));
+            }
+        }
+        return seen.contains(member);
+    }
+
+    private List<RoleMembership> adminGrants(int holder, CatalogView catalog) {
+        return catalog.object(new RoleMembership(role, holder, 0, false).key())
+                        instanceof RoleMembership known
+                ? known.grants().stream().filter(RoleMembership::isAdmin).toList()
+                : List.of();
     }
 
     @Override

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,11 @@ public interface Cluster {
 
     /// Returns the newest format that the log may use, which all members can read.
     int format();
+
+    /// Returns the roles of the etcd API that were granted to the account of a SQL role.
+    default Set<String> etcdRoles(int oid, String name) {
+        return Set.of();
+    }
 
     /// Returns the cluster's id, which never changes.
     long id();

@@ -326,7 +326,7 @@ final class RenameDdl {
         if (ddl.view().role(name) != null || ddl.editor.isTaken(CatalogPrefix.ROLE, 0, name)) {
             throw SqlErrors.duplicateObject("role \"" + name + "\" already exists");
         }
-        new RolePermissions(ddl).checkRename(role);
+        new RolePermissions(ddl).checkRename(role, name);
         new RoleDdl(ddl).keepKey(role);
         ddl.put(role.withName(name));
     }

@@ -24,12 +24,11 @@ import org.jspecify.annotations.Nullable;
 
 /// GRANT and REVOKE of roles.
 ///
-/// As in PostgreSQL 16, each grantor's grant is kept. But a REVOKE that worked in PostgreSQL 15
-/// must still end the membership, so only grants that name INHERIT or SET follow the later rules:
-/// REVOKE then concerns one grantor, and needs CASCADE if the member has passed the role on.
+/// As in PostgreSQL 16, each grantor's grant is kept. A REVOKE that succeeds has ended what it
+/// names: one grantor's grant with GRANTED BY, and else all grants. Where a grant names INHERIT or
+/// SET, the restrictions of 16 hold too: a REVOKE needs the privileges of each grantor, and CASCADE
+/// if the member has passed the role on.
 public final class MembershipDdl {
-
-    private static final int NO_ROLE = 0;
 
     private final DdlStatement ddl;
 
@@ -42,7 +41,7 @@ public final class MembershipDdl {
             int role = ddl.role(String.valueOf(granted.privName()));
             new RolePermissions(ddl).checkMembers(role, statement.isGrant() ? "grant" : "revoke");
             var named = statement.grantor();
-            int grantor = grantor(statement);
+            int grantor = named == null ? ddl.owner() : ddl.role(named);
             if (statement.isGrant()) {
                 new RolePermissions(ddl).checkGrantor(grantor, role);
             }
@@ -54,28 +53,11 @@ public final class MembershipDdl {
                             role,
                             ddl.role(grantee),
                             new Revocation(
-                                    grantor,
-                                    named == null
-                                            ? null
-                                            : grantor == NO_ROLE ? named.text() : name(grantor),
+                                    named == null ? null : grantor,
                                     statement.options(),
                                     statement.behavior()));
                 }
             }
-        }
-    }
-
-    /// PostgreSQL 15 ignores the grantor of a REVOKE, so a missing one only gives a warning.
-    private int grantor(GrantRoleStmt statement) {
-        var named = statement.grantor();
-        try {
-            return named == null ? ddl.owner() : ddl.role(named);
-        } catch (SqlException e) {
-            if (statement.isGrant() || e.state() != SqlState.UNDEFINED_OBJECT) {
-                throw e;
-            }
-            ddl.warn(e.state(), String.valueOf(e.getMessage()));
-            return NO_ROLE;
         }
     }
 
@@ -216,44 +198,42 @@ public final class MembershipDdl {
         }
     }
 
-    /// @param named the name of the grantor, if GRANTED BY gives it
+    /// @param grantor the role that GRANTED BY names; null for all grantors
     /// @param options the options to revoke; none for the grants themselves
     private record Revocation(
-            int grantor, @Nullable String named, MembershipOptions options, DropBehavior behavior) {
-
-        boolean isNamed() {
-            return named != null;
-        }
-    }
+            @Nullable Integer grantor, MembershipOptions options, DropBehavior behavior) {}
 
     void leave(int role, int member) {
-        leave(
-                role,
-                member,
-                new Revocation(ddl.owner(), null, MembershipOptions.NONE, DropBehavior.RESTRICT));
+        leave(role, member, new Revocation(null, MembershipOptions.NONE, DropBehavior.RESTRICT));
     }
 
     private void leave(int role, int member, Revocation revocation) {
         var grants = grants(role, member);
-        int admin = revocation.isNamed() ? revocation.grantor : adminFor(role, revocation.grantor);
-        var own =
+        var grantor = revocation.grantor;
+        var revoked =
                 grants.stream()
-                        .filter(grant -> isBy(grant, revocation.grantor) || isBy(grant, admin))
+                        .filter(grant ->
+                                grantor == null
+                                        ? !isOwnAdmin(grant, grants)
+                                        : isNamed(grant, grantor))
                         .toList();
-        boolean isOfOneGrantor =
-                grants.stream().anyMatch(RoleMembership::isNewer)
-                        ? revocation.isNamed() || !own.isEmpty()
-                        : revocation.isNamed() && !own.isEmpty();
-        var revoked = isOfOneGrantor ? own : grants;
         if (revoked.isEmpty()) {
             var message =
-                    grants.isEmpty()
+                    grantor == null
                             ? "role \"%s\" is not a member of role \"%s\""
                                     .formatted(name(member), name(role))
                             : "role \"%s\" has not been granted membership in role \"%s\" by role \"%s\""
-                                    .formatted(name(member), name(role), revocation.named);
+                                    .formatted(name(member), name(role), name(grantor));
             ddl.warn(SqlState.WARNING, message);
             return;
+        }
+        if (grants.stream().anyMatch(RoleMembership::isNewer)) {
+            revoked.stream()
+                    .filter(grant ->
+                            revocation.options.equals(MembershipOptions.NONE)
+                                    || !changed(grant, grant.grantor(), revocation.options)
+                                            .equals(grant))
+                    .forEach(this::checkRevocable);
         }
         var left = new ArrayList<RoleMembership>();
         for (var grant : grants) {
@@ -270,12 +250,33 @@ public final class MembershipDdl {
                     revocation.behavior,
                     revoked.stream().anyMatch(RoleMembership::isNewer));
         }
-        if (revoked.size() < grants.size() && grants.stream().noneMatch(RoleMembership::isNewer)) {
-            // PostgreSQL 15 ignores GRANTED BY, and shows only one of the grants.
-            ddl.warn(
-                    SqlState.WARNING,
-                    "role \"%s\" keeps what other grantors have granted it in role \"%s\""
-                            .formatted(name(member), name(role)));
+    }
+
+    /// Returns whether a grant only lets the current role administer a role that it has also
+    /// granted to itself. A role's creator keeps such a grant when it revokes its own.
+    private boolean isOwnAdmin(RoleMembership grant, List<RoleMembership> grants) {
+        int user = ddl.owner();
+        return grant.member() == user
+                && !isBy(grant, user)
+                && !grant.canSet()
+                && !grant.inherits(ddl.view())
+                && grants.stream().anyMatch(own -> isBy(own, user));
+    }
+
+    /// Returns whether GRANTED BY names a grant, by its grantor or by the role that the session's
+    /// catalogs show in that place.
+    private boolean isNamed(RoleMembership grant, int grantor) {
+        boolean showsOther = ddl.view().hasShape18() || ddl.view().role(grant.grantor()) == null;
+        return isBy(grant, grantor) || (showsOther && grant.shownGrantor(ddl.view()) == grantor);
+    }
+
+    private void checkRevocable(RoleMembership grant) {
+        if (!ddl.permissions().hasPrivilegesOf(grant.grantor())
+                && !new RolePermissions(ddl).managesAllRoles()) {
+            throw SqlErrors.denied(
+                            "permission denied to revoke privileges granted by role \"%s\""
+                                    .formatted(name(grant.shownGrantor(ddl.view()))))
+                    .withHint("To revoke only your own grant, add GRANTED BY.");
         }
     }
 

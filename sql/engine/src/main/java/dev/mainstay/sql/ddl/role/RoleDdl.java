@@ -55,7 +55,7 @@ public final class RoleDdl {
     public void create(CreateRoleStmt statement) {
         var name = statement.role();
         checkNotReserved(name);
-        new RolePermissions(ddl).checkCreate(statement.options());
+        new RolePermissions(ddl).checkCreate(name, statement.options());
         if (ddl.view().role(name) != null || ddl.editor.isTaken(CatalogPrefix.ROLE, 0, name)) {
             throw SqlErrors.duplicateObject("role \"" + name + "\" already exists");
         }

@@ -12,8 +12,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Checks that the current role may change roles, and throws 42501 if not. CREATEROLE allows most
-/// changes, but none to superusers. Under the rules of PostgreSQL 18 it also needs the option ADMIN
-/// for the role, and passes on only the attributes that its holder has.
+/// changes, but gives no way to an administrator's rights ([RolePower]). Under the rules of
+/// PostgreSQL 18 it needs the option ADMIN for every role, and passes on only the attributes that
+/// its holder has.
 public final class RolePermissions {
 
     /// Only ALTER SYSTEM sets it, because a role could evade a value of a database or a session.
@@ -37,6 +38,11 @@ public final class RolePermissions {
                 && "18".equals(RoleSettings.stored(ddl.view(), RoleSettings.SYSTEM, RULES));
     }
 
+    /// Returns whether the current role manages other roles without the option ADMIN.
+    boolean managesAllRoles() {
+        return createsRoles() && !needsAdminOption();
+    }
+
     /// Under the rules of 18, throws unless the current role has CREATEROLE, and ADMIN for a role.
     private void checkAdministers(Role role, String message) {
         if (needsAdminOption()
@@ -50,6 +56,34 @@ public final class RolePermissions {
                                     : "That needs the CREATEROLE attribute and the ADMIN option on role \"%s\"."
                                             .formatted(role.name()));
         }
+    }
+
+    /// Throws if control over a role would give the current role the rights of an administrator.
+    private void checkGainsNothing(Role role, String verb) {
+        if (user.isSuperuser()) {
+            return;
+        }
+        var message = "permission denied to %s role \"%s\"".formatted(verb, role.name());
+        var power = new RolePower(ddl, user, role);
+        var administrator = power.administrator();
+        if (administrator != null) {
+            throw SqlErrors.denied(message)
+                    .withDetail(
+                            "That needs a superuser, because the role has the rights of \"%s\"."
+                                    .formatted(administrator.name()));
+        }
+        if (!new RolePrivileges(ddl.view(), user).canGrantRole(role.oid())
+                && power.hasSpecialRights()) {
+            throw SqlErrors.denied(message)
+                    .withDetail(
+                            "That needs the ADMIN option on the role, because it has rights that"
+                                + " only an administrator gives.");
+        }
+    }
+
+    /// Keeps the name of etcd's administrator from a role whose password its creator knows.
+    private void checkName(String name) {
+        checkSuperuser(name.equals(RolePower.ETCD_ROOT), " to name a role \"root\"");
     }
 
     private void checkHasAttribute(String option, String message) {
@@ -79,7 +113,7 @@ public final class RolePermissions {
         return option.defname().equals(name) && "true".equals(option.text());
     }
 
-    void checkCreate(List<DefElem> options) {
+    void checkCreate(String name, List<DefElem> options) {
         for (var option : options) {
             if (!needsAdminOption()) {
                 checkSuperuser(isOn(option, "superuser"), " to create superusers");
@@ -92,6 +126,7 @@ public final class RolePermissions {
         if (!createsRoles()) {
             throw SqlErrors.denied("permission denied to create role");
         }
+        checkName(name);
     }
 
     /// Checks ALTER ROLE. Every role may change its own password.
@@ -104,6 +139,7 @@ public final class RolePermissions {
             } else if (!isOwnPassword) {
                 checkAdministers(role, "permission denied to alter role");
                 names.forEach(name -> checkHasAttribute(name, "permission denied to alter role"));
+                checkGainsNothing(role, "alter");
             }
             return;
         }
@@ -115,9 +151,13 @@ public final class RolePermissions {
                 " to alter replication roles or change replication attribute");
         checkSuperuser(names.contains("bypassrls"), " to change bypassrls attribute");
 
-        if (!createsRoles() && !isOwnPassword) {
+        if (isOwnPassword) {
+            return;
+        }
+        if (!createsRoles()) {
             throw SqlErrors.denied("permission denied");
         }
+        checkGainsNothing(role, "alter");
     }
 
     /// @param role null for the settings of all roles
@@ -130,9 +170,13 @@ public final class RolePermissions {
             checkAdministers(role, "permission denied to alter role");
         }
         checkSuperuser(role.isSuperuser(), " to alter superusers");
-        if (!createsRoles() && role.oid() != user.oid()) {
+        if (role.oid() == user.oid()) {
+            return;
+        }
+        if (!createsRoles()) {
             throw SqlErrors.denied("permission denied");
         }
+        checkGainsNothing(role, "alter");
     }
 
     void checkDrop() {
@@ -144,14 +188,17 @@ public final class RolePermissions {
     void checkDrop(Role role) {
         checkAdministers(role, "permission denied to drop role");
         checkSuperuser(role.isSuperuser(), " to drop superusers");
+        checkGainsNothing(role, "drop");
     }
 
-    public void checkRename(Role role) {
+    public void checkRename(Role role, String name) {
         checkAdministers(role, "permission denied to rename role");
         checkSuperuser(role.isSuperuser(), " to rename superusers");
         if (!createsRoles()) {
             throw SqlErrors.denied("permission denied to rename role");
         }
+        checkGainsNothing(role, "rename");
+        checkName(name);
     }
 
     public void checkComment(int role) {
@@ -179,6 +226,7 @@ public final class RolePermissions {
         if (!createsRoles() && !new RolePrivileges(ddl.view(), user).canGrantRole(oid)) {
             throw SqlErrors.denied("must have admin option on role \"" + role.name() + "\"");
         }
+        checkGainsNothing(role, verb);
     }
 
     /// Checks that the current role may grant a role in the name of `grantor`.
