@@ -3,14 +3,16 @@ package dev.mainstay.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What pg_dump and pg_dumpall hear of privileges that the catalogs of PostgreSQL 15 cannot hold.
+/// What fails a dump because the catalogs of PostgreSQL 15 cannot hold it, and what does not.
 class DumpGuardTest {
-    private static final String OPENING = "SELECT pg_catalog.set_config('search_path', '', false);";
+    private static final String DEFAULT_GRANTS =
+            "SELECT oid, tableoid, defaclrole, 1 FROM pg_default_acl";
     private static final String MEMBERSHIPS =
             "SELECT ur.rolname AS role, um.rolname AS member, 1 FROM pg_authid ur, pg_authid um";
 
@@ -20,6 +22,10 @@ class DumpGuardTest {
     private static final String VALID_INDEXES =
             "select string_agg(relname, ',' order by relname) from pg_index join pg_class c"
                     + " on c.oid = indexrelid where indisvalid and indexrelid >= 16384";
+
+    private static final String TABLE =
+            "create role app; create table t (id int generated always as identity) partition by"
+                + " hash (id);";
 
     /// A function that claims to be immutable, and folds the case once the table `folds` has a row.
     private static final String FUNCTION =
@@ -45,63 +51,78 @@ class DumpGuardTest {
         }
     }
 
-    private List<String> warningsFor(String program, String version, String... queries) {
+    /// Sends queries in one transaction, and returns the first error, or "" if there is none.
+    private String errorOf(String version, String... queries) {
         var client = new TextClient();
         try (var session = server.open(client)) {
-            session.settings().setDefault("application_name", program);
             session.settings().setDefault("ha.postgres_version", version);
-            for (var query : queries) {
-                assertThat(client.ask(session, query)).doesNotContain("!");
-            }
+            client.ask(session, "begin isolation level repeatable read; select 1");
+            return Stream.of(queries)
+                    .map(query -> client.ask(session, query))
+                    .filter(answer -> answer.startsWith("!"))
+                    .findFirst()
+                    .orElse("");
         }
-        return client.notices;
     }
 
-    @Test
-    void maintain_isShownAndWarnedOf_unlessItIsPartOfAll() {
-        var acl = "select relacl[2] from pg_class where relname = 't'";
-        ask("create role app; create table t (); grant all on t to app");
-        assertThat(ask(acl)).startsWith("app=arwdDxt/postgres");
-        assertThat(warningsFor("pg_dump", "15", OPENING)).isEmpty();
+    /// Returns the query by which pg_dump asks for the columns of a table.
+    private String columnsOf(String table) {
+        var oid = ask("select '" + table + "'::regclass::oid").lines().findFirst().orElseThrow();
+        return "SELECT\na.attrelid,\na.attnum,\n1 FROM unnest('{%s}'::pg_catalog.oid[]) AS src(tbloid), pg_attribute a LIMIT 0"
+                .formatted(oid);
+    }
 
-        ask("revoke delete on t from app");
-        assertThat(ask(acl)).startsWith("app=arwDxt/postgres");
-        assertThat(warningsFor("pg_dump", "15", OPENING, OPENING))
-                .singleElement()
-                .asString()
-                .contains("MAINTAIN");
-        assertThat(warningsFor("pg_dump", "18", OPENING)).isEmpty();
-
-        ask("revoke all on t from app; grant select, maintain on t to app");
-        assertThat(ask(acl)).startsWith("app=rm/postgres");
-        assertThat(warningsFor("nightly", "15", OPENING))
-                .singleElement()
-                .asString()
-                .contains("MAINTAIN");
-        assertThat(warningsFor("vacuumdb", "15", OPENING)).isEmpty();
-        assertThat(warningsFor("app", "15", "select 1", OPENING)).isEmpty();
+    /// Returns the error of pg_dump 15 for a table.
+    private String dumpError(String table) {
+        return errorOf("15", TABLES, DEFAULT_GRANTS, columnsOf(table));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"app", "postgres"})
-    void aRevokedMaintain_isWarnedOf_sinceAnOlderDumpWritesAll(String role) {
-        ask(
-                "create role app; create table t (); grant all on t to app; revoke maintain on t"
-                        + " from "
-                        + role);
-        assertThat(warningsFor("pg_dump", "15", OPENING)).hasSize(1);
-        ask("grant all on t to " + role);
-        assertThat(warningsFor("pg_dump", "15", OPENING)).isEmpty();
+    @ValueSource(
+            strings = {
+                "grant all on t to app; revoke delete on t from app",
+                "grant select, insert, update, delete, truncate, references, trigger on t to app",
+                "revoke all on t from postgres",
+                "grant all on t to app; revoke maintain on t from app; grant all on t to app",
+                "alter default privileges grant all on tables to app",
+                "alter table t add a int constraint chosen not null, add v tsvector",
+                "create table other (); grant maintain on other to app"
+            })
+    void whatPostgres15CanSay_isDumped(String statement) {
+        ask(TABLE + statement);
+        assertThat(dumpError("t")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "grant select, maintain on t to app",
+                "grant all on t to app; revoke maintain on t from app",
+                "revoke maintain on t from postgres",
+                "set ha.ddl_rules = 17; grant select, insert, update, delete, truncate, references,"
+                    + " trigger on t to app",
+                "set ha.ddl_rules = 17; grant all on t to app; revoke delete on t from app",
+                "alter default privileges grant maintain on tables to app",
+                "alter default privileges grant select on large objects to app",
+                "set ha.ddl_rules = 17; alter table t alter id set generated always",
+                "alter table t add v tsvector; alter database postgres set ha.stemmer_version = 18"
+            })
+    void whatOnlyANewerProgramKeeps_failsTheOlderOnes(String statement) {
+        ask(TABLE + statement);
+        assertThat(dumpError("t")).startsWith("! 0A000");
+        var of18 = TABLES.replace(" 1 ", " 0 AS relallfrozen ");
+        assertThat(errorOf("15", of18, DEFAULT_GRANTS, columnsOf("t"))).isEmpty();
     }
 
     @Test
-    void aListOfTheOlderPrivileges_isWarnedOf_onlyIfItLeavesMaintainOutOnPurpose() {
-        var grant =
-                "grant select, insert, update, delete, truncate, references, trigger on t to app";
-        ask("create role app; create table t (); " + grant);
-        assertThat(warningsFor("pg_dump", "15", OPENING)).isEmpty();
-        ask("set ha.ddl_rules = 17; " + grant);
-        assertThat(warningsFor("pg_dump", "15", OPENING)).hasSize(1);
+    void theShapeOf15_showsMaintain_onlyIfAGrantNamesIt() {
+        var acl = "select relacl[2] from pg_class where relname = 't'";
+        ask("create role app; create table t (); grant all on t to app");
+        assertThat(ask(acl)).startsWith("app=arwdDxt/postgres");
+        ask("revoke delete on t from app");
+        assertThat(ask(acl)).startsWith("app=arwDxt/postgres");
+        ask("revoke all on t from app; grant select, maintain on t to app");
+        assertThat(ask(acl)).startsWith("app=rm/postgres");
     }
 
     @Test
@@ -187,17 +208,6 @@ class DumpGuardTest {
     }
 
     @Test
-    void anIdentityThatBindsPartitions_isWarnedOf() {
-        ask("create table t (id int generated always as identity) partition by hash (id)");
-        assertThat(warningsFor("pg_dump", "15", OPENING)).isEmpty();
-        ask("set ha.ddl_rules = 17; alter table t alter id set generated always");
-        assertThat(warningsFor("pg_dump", "15", OPENING))
-                .singleElement()
-                .asString()
-                .contains("GENERATED ALWAYS");
-    }
-
-    @Test
     void newerReplicationOptions_failTheDump() {
         var queries =
                 List.of(
@@ -218,76 +228,62 @@ class DumpGuardTest {
     }
 
     @Test
-    void aMembership_isNamed_ifItsOptionsAreNotTheDefaults() {
-        ask("create role a; create role b; grant a to b with inherit true");
-        assertThat(warningsFor("nightly", "15", MEMBERSHIPS)).isEmpty();
-
-        ask("grant a to b with set false");
-        assertThat(warningsFor("nightly", "15", MEMBERSHIPS))
-                .containsExactly(
-                        "a dump of the roles lacks: GRANT a TO b WITH INHERIT true, SET false");
+    void aMembership_failsTheDump_ifItsOptionsAreNotTheDefaults() {
         var drg =
                 "SELECT m.rolname AS \"Role name\", CASE WHEN m.rolinherit THEN 'INHERIT' END FROM"
-                        + " pg_roles m";
-        assertThat(warningsFor("psql", "15", drg))
-                .containsExactly("this list lacks: GRANT a TO b WITH INHERIT true, SET false");
+                    + " pg_roles m";
+        ask(
+                "create role a; create role b; create role c; grant a to b with inherit true; grant"
+                    + " a to c with admin option");
+        assertThat(errorOf("15", MEMBERSHIPS, drg)).isEmpty();
+
+        for (var options :
+                List.of("with set false", "with inherit false", "with inherit true granted by c")) {
+            ask("revoke a from b; grant a to b; grant a to b " + options);
+            assertThat(errorOf("15", MEMBERSHIPS)).startsWith("! 0A000").contains("GRANT a TO b");
+            assertThat(errorOf("15", drg)).startsWith("! 0A000");
+            assertThat(errorOf("18", MEMBERSHIPS)).isEmpty();
+        }
     }
 
     @Test
     void aTemporalKey_failsADumpOfItsTable_inTheShapeOf15() {
         ask("create table t (k int4range, r int4range, unique (k, r without overlaps))");
-        var oid = ask("select 't'::regclass::oid").lines().findFirst().orElseThrow();
-        var columns =
-                ("SELECT\n"
-                     + "a.attrelid,\n"
-                     + "a.attnum,\n"
-                     + "1 FROM unnest('{%s}'::pg_catalog.oid[]) AS src(tbloid), pg_attribute a"
-                     + " LIMIT 0")
-                        .formatted(oid);
-        var client = new TextClient();
-        try (var session = server.open(client)) {
-            client.ask(session, "begin");
-            assertThat(client.ask(session, columns))
-                    .startsWith("! 0A000")
-                    .contains("temporal key t_k_r_key of table t");
-            client.ask(session, "rollback; set ha.postgres_version = 18; begin");
-            assertThat(client.ask(session, columns)).doesNotContain("!");
-        }
+        assertThat(dumpError("t"))
+                .startsWith("! 0A000")
+                .contains("temporal key t_k_r_key of table t");
+        assertThat(errorOf("18", columnsOf("t"))).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "alter table t add a int constraint chosen not null; alter database postgres set"
+                    + " ha.postgres_version = 18",
+                "create domain d int constraint chosen not null; alter database postgres set"
+                    + " ha.ddl_rules = 18",
+                "comment on constraint t_id_not_null on t is 'needed'"
+            })
+    void theNameOrCommentOfANotNullConstraintOf18_failsTheDump(String statement) {
+        ask(TABLE + statement);
+        assertThat(dumpError("t")).startsWith("! 0A000").contains("NOT NULL");
     }
 
     @Test
-    void newerColumns_failADump_andChosenNotNullNamesWarn() {
+    void newerColumns_failADump() {
         ask(
                 "create table t (a int not null, s int generated always as (a) stored); create"
                         + " table child () inherits (t); alter table t rename a to b");
-        assertThat(warningsFor("pg_dump", "15", OPENING)).isEmpty();
-        assertThat(askForColumns()).doesNotContain("!");
 
-        ask("alter table t add c int constraint chosen not null");
-        assertThat(warningsFor("pg_dump", "15", OPENING))
-                .singleElement()
-                .asString()
-                .contains("NOT NULL");
+        assertThat(dumpError("child")).doesNotContain("!");
+
         ask("alter table child alter s set expression as (-b)");
-        assertThat(askForColumns()).contains("! 0A000", "inherited column s of table child");
+        assertThat(dumpError("child")).contains("! 0A000", "inherited column s of table child");
         ask(
                 "alter table child add v int generated always as (b); alter table t alter s set"
                         + " expression as (b)");
-        assertThat(askForColumns()).contains("! 0A000", "virtual generated column v");
+        assertThat(dumpError("child")).contains("! 0A000", "virtual generated column v");
         ask("alter table child drop v, add n int, add not null n not valid");
-        assertThat(askForColumns()).contains("! 0A000", "NOT NULL NOT VALID on column n");
-    }
-
-    /// Sends the query by which pg_dump asks for the columns of the table `child`.
-    private String askForColumns() {
-        var oid = ask("select 'child'::regclass::oid").lines().findFirst().orElseThrow();
-        var client = new TextClient();
-        try (var session = server.open(client)) {
-            client.ask(session, "begin isolation level repeatable read; select 1");
-            return client.ask(
-                    session,
-                    "SELECT\na.attrelid,\na.attnum,\n1 FROM unnest('{%s}'::pg_catalog.oid[]) AS src(tbloid), pg_attribute a LIMIT 0"
-                            .formatted(oid));
-        }
+        assertThat(dumpError("child")).contains("! 0A000", "NOT NULL NOT VALID on column n");
     }
 }

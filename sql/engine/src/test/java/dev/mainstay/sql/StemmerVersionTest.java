@@ -8,6 +8,8 @@ import dev.mainstay.sql.txn.MemoryReplica;
 import java.io.ByteArrayInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Which databases have the stemmers of PostgreSQL 18.
 class StemmerVersionTest {
@@ -18,13 +20,15 @@ class StemmerVersionTest {
     /// "added notes" with the stems of 15 and of 18, and "notes".
     private static final String VECTORS = "ad:1 note:2\nadd:1 note:2\nnote:1\n";
 
-    private static final String PREAMBLE_OF_18 =
-            "set transaction_timeout = 0; set client_encoding = utf8; set"
-                    + " standard_conforming_strings = on; set xmloption = content;";
+    private static final String PREAMBLE_OF_15 =
+            "set client_encoding = utf8; set standard_conforming_strings = on; set xmloption ="
+                + " content;";
+
+    private static final String PREAMBLE_OF_18 = "set transaction_timeout = 0;" + PREAMBLE_OF_15;
 
     private static final String FUNCTION =
-            "create function added() returns tsquery immutable return to_tsquery('english',"
-                    + " 'added');";
+            "create function stems(text) returns tsvector immutable return to_tsvector('english',"
+                + " $1);";
 
     private TextClient client = new TextClient();
     private final MemoryReplica replica = new MemoryReplica();
@@ -84,8 +88,6 @@ class StemmerVersionTest {
                 "alter database a set ha.postgres_version = 18");
         assertThat(ask("a", STEMS)).contains("'ad'|15");
         replica.setFormat(4);
-        run("alter database postgres set ha.postgres_version = 18");
-        assertThat(ask("postgres", STEMS)).contains("'ad'|15");
         assertThat(ask("a", "alter database a set ha.stemmer_version = 18")).startsWith("! 55000");
     }
 
@@ -99,60 +101,86 @@ class StemmerVersionTest {
     }
 
     @Test
-    void importedVectors_areFoundWithEitherStems_untilTheOwnerChooses() {
+    void theOwner_canLetQueriesLookForEitherStem() {
+        run("create table t (v tsvector); copy t from stdin; create index on t using gin (v)");
+        assertThat(count("added")).isEqualTo("1");
         run(
-                "alter database postgres set ha.postgres_version = 18",
-                "create domain words as tsvector; create table t (v words)");
-        assertThat(count("added")).isEqualTo("0");
-        run("copy t from stdin");
-        assertThat(client.notices).singleElement().asString().contains("now looks for both");
+                "alter database postgres set ha.stemmer_version = 'both'",
+                "alter role postgres set enable_seqscan = off");
         assertThat(count("added")).isEqualTo("2");
-        run("create index on t using gin (v)", "alter role postgres set enable_seqscan = off");
         assertThat(count("added <-> notes")).isEqualTo("2");
         assertThat(count("notes & !added")).isEqualTo("1");
         assertThat(ask("postgres", "table pg_db_role_setting")).contains("stemmer_version=both");
-        run("alter database postgres set ha.stemmer_version = 18", "copy t from stdin");
-        assertThat(ask("postgres", STEMS)).startsWith("'add'|18");
-        run("alter database postgres set ha.stemmer_version = 'both'");
-        assertThat(ask("postgres", STEMS)).startsWith("'add' | 'ad'|both");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"15", "18"})
+    void aLoad_changesNoSearch(String version) {
+        run(
+                "alter database postgres set ha.postgres_version = " + version,
+                "create table t (v tsvector)");
+        var before = ask("postgres", STEMS);
+        run("set ha.ddl_rules = 18; copy t from stdin");
+        assertThat(ask("postgres", STEMS)).isEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "create table t (v tsvector); copy t from stdin",
+                "create domain words tsvector; create table t (v words[]); insert into t values"
+                    + " ('{add}')",
+                "create table t (s text, q tsquery generated always as (to_tsquery('english', s))"
+                    + " stored); insert into t values ('added')",
+                "create table t (s text); copy t from stdin; create index on t using gin"
+                    + " (stems(s))",
+                "create materialized view t as select stems('added') with no data; refresh"
+                    + " materialized view t"
+            })
+    void aDumpWithStems_isRestored_onlyUnderStemmersThatAreKnownToFit(String script) {
+        run(FUNCTION);
+        var trial = "begin;" + script + "; rollback";
+        run(PREAMBLE_OF_15 + trial);
+        assertThat(ask("postgres", PREAMBLE_OF_18 + trial)).contains("! 55000", "stemmers");
+        run("alter database postgres set ha.stemmer_version = 18", PREAMBLE_OF_18 + trial);
+        assertThat(ask("postgres", PREAMBLE_OF_15 + trial)).contains("! 55000", "stemmers");
     }
 
     @Test
-    void aDatabaseOf15_looksForBothStems_onlyAfterANewerDump() {
-        run("create table t (v tsvector)", FUNCTION, "copy t from stdin");
-        assertThat(count("added")).isEqualTo("1");
-        run(PREAMBLE_OF_18 + "insert into public.t values ('add:1')");
-        assertThat(count("added")).isEqualTo("3");
+    void aDumpWithoutRowsThatHaveStems_needsNoChoice() {
+        run(
+                PREAMBLE_OF_18
+                        + FUNCTION
+                        + "create table t (s text, v tsvector); create index on t (stems(s));"
+                        + " create table plain (s text); copy plain from stdin; create index on"
+                        + " plain (lower(s))");
     }
 
     @Test
-    void anImport_isFound_ifItsRoleMayOnlyInsert() {
-        run("create table t (v tsvector); create role ann");
-        var asAnn = PREAMBLE_OF_18 + "set role ann;";
-        assertThat(ask("postgres", asAnn + "insert into t values ('add:1')")).contains("! 42501");
-        assertThat(ask("postgres", STEMS)).startsWith("'ad'|15");
-        run("grant insert on t to ann", asAnn + "copy t from stdin");
-        assertThat(count("added")).isEqualTo("2");
+    void aDumpThatCreatesItsDatabase_getsTheChoiceOfTheTemplate() {
+        run(
+                "alter database template0 set ha.stemmer_version = 18",
+                "create database a template template0");
+        assertThat(
+                        ask(
+                                "a",
+                                PREAMBLE_OF_18
+                                        + "create table t (v tsvector); copy t from stdin;"
+                                        + STEMS))
+                .contains("'add'|18");
     }
 
     @Test
-    void anImport_onlyWarns_ifItMayNotChangeTheQueries() {
-        run("create table t (v tsvector); create role ann; grant all on t to ann");
-        assertOnlyWarns("set role ann; create temp table t (v tsvector);");
-        run("create policy p on t using (v @@ to_tsquery('english', 'added'))");
-        assertOnlyWarns("set role ann;");
-        replica.setFormat(4);
-        assertOnlyWarns("");
-        replica.setFormat(5);
-        assertOnlyWarns(FUNCTION + "create index on t (v) where v @@ added();");
-    }
-
-    private void assertOnlyWarns(String preparation) {
-        run(PREAMBLE_OF_18 + preparation + "copy t from stdin");
-        assertThat(client.notices)
-                .singleElement()
-                .asString()
-                .contains("may miss its rows", "= 'both'");
-        assertThat(ask("postgres", STEMS)).startsWith("'ad'|15");
+    void theStemmers_stay_whileAnIndexHoldsTheirStems() {
+        run("create database a");
+        var change = "alter database a set ha.stemmer_version = ";
+        ask("a", FUNCTION + "create table t (s text); create index i on t (stems(s))");
+        run(change + 18);
+        ask("a", "insert into t values ('added')");
+        assertThat(ask("postgres", change + 15)).startsWith("! 55000");
+        assertThat(ask("a", change + 15)).startsWith("! 55000");
+        run(change + "'both'");
+        ask("a", "drop index i");
+        run(change + 15);
     }
 }

@@ -112,11 +112,11 @@ public final class MaintainGrants {
         return shown;
     }
 
-    /// Returns whether pg_dump 15 or 16 would write the grant wrongly. They ignore the letter, and
-    /// write ALL for the seven others.
+    /// Returns whether pg_dump 15 or 16 would lose a MAINTAIN that a statement has named, or has
+    /// left out on purpose. They ignore the letter, and write ALL for the seven others.
     public static boolean needsNewerDump(Grant grant) {
         return isRevoked(grant)
-                || (grant.privileges().contains(MAINTAIN)
+                || (isNamed(grant)
                         && grant.grantee() != grant.grantor()
                         && !(hasAllOthers(grant.privileges())
                                 && grant.options().contains(MAINTAIN)

@@ -9,7 +9,7 @@
 ///   [TableFlags], [StoredSql], [Routine], [UserType], [Extension], [ExtensionMembers],
 ///   [AggregateDefinition], [UserOperator], [UserCast], [PgDatabase], [Comment], [TableStatistics],
 ///   [StoredStatistics], [ObjectAddress], [DerivedOids].
-/// - Text search: [TextSearchObject], [BuiltInTextSearch].
+/// - Text search: [TextSearchObject], [BuiltInTextSearch], [StoredStems].
 /// - Statistics objects: [ExtendedStatistics].
 /// - Logical replication: [Publication], [PublicationMember], [PublicationCodec], [Subscription],
 ///   [SubscriptionCodec], [PublishedTable], [ReplicaIdentity].

@@ -45,6 +45,9 @@ public interface Backend {
     /// Returns whether the session seems to run a script of pg_dump or pg_dumpall.
     boolean isRestoringDump();
 
+    /// Returns whether that script comes from the programs of PostgreSQL 17 or later.
+    boolean isRestoringNewerDump();
+
     /// Returns whether pg_dump reads the catalogs in this transaction.
     boolean isDumping();
 

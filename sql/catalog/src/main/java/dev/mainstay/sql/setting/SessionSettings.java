@@ -541,15 +541,16 @@ public final class SessionSettings {
                         || own.containsKey("default_transaction_read_only"));
     }
 
+    /// Returns whether the preamble is that of pg_dump 17 or later.
+    public boolean hasNewerDumpPreamble() {
+        return hasDumpPreamble() && state.session().containsKey(NEWER_DUMP_MARK);
+    }
+
     /// Returns the rules that the session has chosen. A script of pg_dump 17 or later is written
     /// for such a server.
     public DdlRules ddlRules() {
         var chosen = DdlRules.of(getCached(DdlRules.SETTING));
-        return chosen == DdlRules.AUTO
-                        && hasDumpPreamble()
-                        && state.session().containsKey(NEWER_DUMP_MARK)
-                ? DdlRules.V17
-                : chosen;
+        return chosen == DdlRules.AUTO && hasNewerDumpPreamble() ? DdlRules.V17 : chosen;
     }
 
     private String planner() {

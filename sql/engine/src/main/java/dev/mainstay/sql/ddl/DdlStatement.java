@@ -26,6 +26,7 @@ import dev.mainstay.sql.service.Backend;
 import dev.mainstay.sql.service.Cluster;
 import dev.mainstay.sql.service.Progress;
 import dev.mainstay.sql.service.UserIdentity;
+import dev.mainstay.sql.table.rewrite.StorageTransfer;
 import dev.mainstay.sql.table.rewrite.TableRewrite;
 import java.util.ArrayList;
 import java.util.List;
@@ -414,6 +415,9 @@ public final class DdlStatement {
     public void fill(Relation table, Index index, String command) {
         if (table.isPartitioned()) {
             return;
+        }
+        if (backend().isRestoringDump() && !StorageTransfer.isEmpty(table, context.transaction())) {
+            context.env().checkRestoredStems(table);
         }
         var progress = context.env().session().progress();
         progress.begin(

@@ -21,11 +21,9 @@ import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogChangedException;
 import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.catalog.CatalogView;
-import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.change.TableChanges;
 import dev.mainstay.sql.ddl.DdlContext;
-import dev.mainstay.sql.ddl.database.ImportedStems;
 import dev.mainstay.sql.ddl.dispatch.CatalogRepair;
 import dev.mainstay.sql.ddl.dispatch.ConcurrentIndexes;
 import dev.mainstay.sql.ddl.dispatch.DdlExecutor;
@@ -482,12 +480,6 @@ public final class SqlEngine implements Engine {
     @Override
     public void checkCondition(Relation table, Expression where, StatementContext work) {
         var _ = BulkLoad.analyze(table, where, work);
-    }
-
-    @Override
-    public boolean noteImport(Relation table, List<Column> columns, StatementContext work) {
-        return ImportedStems.mayDiffer(columns, work.env().catalog(), work.settings().ddlRules())
-                && ImportedStems.searchBoth(table, ddl(work));
     }
 
     @Override

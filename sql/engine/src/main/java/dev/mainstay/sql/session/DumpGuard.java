@@ -2,43 +2,17 @@ package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.error.SqlErrors;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.setting.ServerVersion;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
-/// Keeps a dump in the shape of PostgreSQL 15 from silently losing what [DumpLosses] lists. It
+/// Fails a dump in the shape of PostgreSQL 15 that would lose what [DumpLosses] lists. It
 /// recognizes pg_dump and pg_dumpall by their queries, because a user can give them any
 /// `application_name`. One instance per session.
-///
-/// pg_dump prints a warning only until it has sent its opening query. An error stops it at any
-/// time.
 final class DumpGuard {
-
-    private static final String OPENING = "SELECT pg_catalog.set_config('search_path', '', false);";
-
-    /// The other programs of PostgreSQL that begin with [#OPENING].
-    private static final Set<String> OTHER_PROGRAMS =
-            Set.of(
-                    "clusterdb",
-                    "createdb",
-                    "createuser",
-                    "dropdb",
-                    "dropuser",
-                    "pg_amcheck",
-                    "pg_dumpall",
-                    "pg_restore",
-                    "pg_rewind",
-                    "psql",
-                    "reindexdb",
-                    "vacuumdb",
-                    "vacuumlo");
 
     /// The start of pg_dump's query for relations, the first one that reads their ACLs.
     private static final String TABLES =
@@ -55,13 +29,15 @@ final class DumpGuard {
             Pattern.compile(
                     "FROM unnest\\('\\{([\\d,]*)}'::pg_catalog\\.oid\\[]\\) AS src\\(tbloid\\)");
 
-    /// The start of pg_dumpall's query for memberships.
-    private static final String MEMBERSHIPS = "SELECT ur.rolname AS role, um.rolname AS member, ";
+    /// The start of pg_dumpall's query for memberships. Early releases of 15 go on with `id`.
+    private static final String MEMBERSHIPS = "SELECT ur.rolname AS role";
 
-    /// The starts of pg_dump's queries for publications and for subscriptions.
+    /// The starts of pg_dump's queries for publications, subscriptions and default privileges.
     private static final String PUBLICATIONS = "SELECT p.tableoid, p.oid, p.pubname, ";
 
     private static final String SUBSCRIPTIONS = "SELECT s.tableoid, s.oid, s.subname,\n";
+
+    private static final String DEFAULT_GRANTS = "SELECT oid, tableoid, defaclrole, ";
 
     private static final String HINT =
             "Dump with the programs of PostgreSQL 18 and PGOPTIONS='-c ha.postgres_version=18'.";
@@ -70,8 +46,9 @@ final class DumpGuard {
 
     private final SessionContext context;
 
-    /// Whether the session has sent no simple query yet.
-    private boolean isFirst = true;
+    /// Whether the last query for relations came from pg_dump 18. That version reads more than the
+    /// older ones even in the shape of 15.
+    private boolean isPgDump18;
 
     DumpGuard(SessionContext context) {
         this.context = context;
@@ -80,29 +57,24 @@ final class DumpGuard {
     /// Looks at a simple query before it runs. Throws 0A000 if it belongs to a dump that would
     /// change or drop an object.
     void check(String query) {
-        boolean isOpening = isFirst && query.equals(OPENING);
-        isFirst = false;
+        if (query.startsWith(TABLES)) {
+            isPgDump18 = query.contains("relallfrozen");
+        }
         if (context.backend.isDumping || query.startsWith(TABLES)) {
             context.backend.isDumping = context.block.state() == TransactionBlock.State.OPEN;
         }
-        if (isOpening && mayBePgDump()) {
-            warn(DumpLosses::ofDatabase, HINT);
-        } else if (query.startsWith(MEMBERSHIPS)) {
-            warn(catalog -> DumpLosses.ofRoles(catalog, "a dump of the roles"), HINT);
+        if (query.startsWith(MEMBERSHIPS) && query.contains(", um.rolname AS member, ")) {
+            refuse(DumpLosses::changedMemberships);
         } else if (query.startsWith(ROLE_GRANTS) && query.contains("CASE WHEN m.rolinherit THEN")) {
-            warn(
-                    catalog -> DumpLosses.ofRoles(catalog, "this list"),
-                    "Connect with PGOPTIONS='-c ha.postgres_version=18'.");
+            checkRoleGrants();
         } else if (query.startsWith(COLUMNS) && isAt15()) {
             checkObjects(query);
-        } else if (query.startsWith(PUBLICATIONS) && isAt15()) {
-            refuse(
-                    DumpLosses.changedPublications(
-                            context.node.currentCatalog(context.databaseOid)));
-        } else if (query.startsWith(SUBSCRIPTIONS) && isAt15()) {
-            refuse(
-                    DumpLosses.changedSubscriptions(
-                            context.node.currentCatalog(context.databaseOid)));
+        } else if (query.startsWith(PUBLICATIONS)) {
+            refuse(DumpLosses::changedPublications);
+        } else if (query.startsWith(SUBSCRIPTIONS)) {
+            refuse(DumpLosses::changedSubscriptions);
+        } else if (query.startsWith(DEFAULT_GRANTS) && !isPgDump18) {
+            refuse(DumpLosses::changedDefaultGrants);
         }
     }
 
@@ -110,19 +82,19 @@ final class DumpGuard {
         return context.settings.version() == ServerVersion.V15;
     }
 
-    private boolean mayBePgDump() {
-        return context.replication == null
-                && !OTHER_PROGRAMS.contains(context.settings.get("application_name"));
+    private void checkRoleGrants() {
+        var changed =
+                DumpLosses.changedMemberships(context.node.currentCatalog(context.databaseOid));
+        if (isAt15() && !changed.isEmpty()) {
+            throw SqlErrors.notSupported(
+                            "the catalogs of PostgreSQL 15 cannot show " + changed.getFirst())
+                    .withHint("Connect with PGOPTIONS='-c ha.postgres_version=18'.");
+        }
     }
 
-    private void warn(Function<CatalogView, List<String>> losses, String hint) {
+    private void refuse(Function<CatalogView, List<String>> losses) {
         if (isAt15()) {
-            for (var loss : losses.apply(context.node.currentCatalog(context.databaseOid))) {
-                context.sendNotice(
-                        new Notice(
-                                Notice.Severity.WARNING,
-                                new SqlException(SqlState.WARNING, loss).withHint(hint)));
-            }
+            refuse(losses.apply(context.node.currentCatalog(context.databaseOid)));
         }
     }
 
@@ -143,7 +115,12 @@ final class DumpGuard {
                 dumped.add(relation);
             }
         }
-        refuse(DumpLosses.changedObjects(catalog, dumped));
+        var changed = new ArrayList<>(DumpLosses.changedObjects(catalog, dumped));
+        if (!isPgDump18) {
+            dumped.forEach(
+                    table -> changed.addAll(DumpLosses.changedByOlderPrograms(catalog, table)));
+        }
+        refuse(changed);
     }
 
     private static void refuse(List<String> changed) {

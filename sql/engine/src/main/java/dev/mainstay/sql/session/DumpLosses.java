@@ -1,9 +1,9 @@
 package dev.mainstay.sql.session;
 
+import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.DefaultGrants;
-import dev.mainstay.sql.catalog.Grants;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.MaintainGrants;
@@ -11,16 +11,22 @@ import dev.mainstay.sql.catalog.NotNullConstraint;
 import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.RoleMembership;
+import dev.mainstay.sql.catalog.RoleSettings;
+import dev.mainstay.sql.catalog.StoredStems;
 import dev.mainstay.sql.catalog.Subscription;
+import dev.mainstay.sql.kind.AclKind;
+import dev.mainstay.sql.kind.DdlRules;
 import dev.mainstay.sql.kind.IdentityKind;
+import dev.mainstay.sql.setting.ServerVersion;
 import dev.mainstay.sql.type.IdentifierQuoting;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Lists what a dump loses if the catalogs have the shape of PostgreSQL 15. [DumpGuard] reports it.
-/// Nothing that release 0.3 can store may be listed here.
+/// Lists what a dump would change or drop if the catalogs have the shape of PostgreSQL 15. Any of
+/// it makes [DumpGuard] fail the dump, so nothing is listed that statements of PostgreSQL 15 create
+/// in a database of 15.
 final class DumpLosses {
 
     private DumpLosses() {}
@@ -39,6 +45,7 @@ final class DumpLosses {
                                     "temporal key %s of table %s"
                                             .formatted(index.name(), table.name())));
         }
+        changed.addAll(changedNotNullNames(catalog, dumped));
         return changed;
     }
 
@@ -66,64 +73,89 @@ final class DumpLosses {
         return changed;
     }
 
-    /// Returns a warning for each kind of name or privilege that a dump of the database lacks.
-    static List<String> ofDatabase(CatalogView catalog) {
-        var warnings = new ArrayList<String>();
-        if (NotNullConstraint.withDetails(catalog)
-                .anyMatch(one -> !one.hasGeneratedName() || !one.details().comment().isEmpty())) {
-            warnings.add("this dump lacks the names and comments of NOT NULL constraints");
-        }
-        if (grants(catalog).anyMatch(MaintainGrants::needsNewerDump)) {
-            warnings.add(
-                    "only pg_dump 17 or later keeps who has the privilege MAINTAIN in this"
-                            + " database");
-        }
-        if (catalog.relations().stream()
-                .filter(Relation::isPartitioned)
-                .flatMap(table -> table.columns().stream())
-                .anyMatch(column ->
-                        column.identity() == IdentityKind.ALWAYS && column.bindsPartitions())) {
-            warnings.add(
-                    "only pg_dump 17 or later keeps that the partitions in this database obey"
-                            + " GENERATED ALWAYS");
-        }
-        return warnings;
+    /// PostgreSQL 15 accepts a name for NOT NULL and discards it. So a name counts only in a
+    /// database that is set up for 18.
+    private static List<String> changedNotNullNames(CatalogView catalog, List<Relation> dumped) {
+        boolean hasNames =
+                Stream.of(ServerVersion.SETTING, DdlRules.SETTING)
+                        .anyMatch(name ->
+                                "18"
+                                        .equals(
+                                                RoleSettings.inDatabase(
+                                                        catalog, catalog.databaseOid(), name)));
+        var ofDomains =
+                NotNullConstraint.withDetails(catalog).filter(one -> one.column().number() == 0);
+        return Stream.concat(
+                        dumped.stream().flatMap(table -> NotNullConstraint.of(table).stream()),
+                        ofDomains)
+                .filter(one ->
+                        !one.details().comment().isEmpty() || (hasNames && !one.hasGeneratedName()))
+                .map(one -> "the name or comment of NOT NULL constraint " + one.name())
+                .toList();
     }
 
-    /// Returns one warning for each membership whose options `pg_auth_members` cannot show.
-    ///
-    /// @param reader the subject of the warnings
-    static List<String> ofRoles(CatalogView catalog, String reader) {
-        var warnings = new ArrayList<String>();
-        for (var object : catalog.objects(CatalogPrefix.ROLE_MEMBERSHIP)) {
-            var membership = (RoleMembership) object;
-            var member = catalog.requireRole(membership.member());
-            boolean inherits = membership.inherits(catalog);
-            if (!membership.canSet() || inherits != member.inherits()) {
-                warnings.add(
-                        reader
-                                + " lacks: GRANT %s TO %s WITH INHERIT %s, SET %s"
-                                        .formatted(
-                                                IdentifierQuoting.quote(
-                                                        catalog.requireRole(membership.role())
-                                                                .name()),
-                                                IdentifierQuoting.quote(member.name()),
-                                                inherits,
-                                                membership.canSet()));
-            }
-            if (!membership.byGrantor().isEmpty()
-                    && membership.grants().stream().anyMatch(RoleMembership::isNewer)) {
-                warnings.add(
-                        reader
-                                + " names only one grantor of %s to %s"
-                                        .formatted(
-                                                IdentifierQuoting.quote(
-                                                        catalog.requireRole(membership.role())
-                                                                .name()),
-                                                IdentifierQuoting.quote(member.name())));
+    /// Returns what pg_dump 18 keeps of a relation even in the shape of 15, and older versions may
+    /// not.
+    static List<String> changedByOlderPrograms(CatalogView catalog, Relation table) {
+        var changed = new ArrayList<String>();
+        var grants = catalog.grants(BuiltInObjects.CLASS_RELATION, table.oid(), 0);
+        if (grants != null && grants.list().stream().anyMatch(MaintainGrants::needsNewerDump)) {
+            changed.add("the privilege MAINTAIN on " + table.name());
+        }
+        if (table.isPartitioned()
+                && table.columns().stream()
+                        .anyMatch(column ->
+                                column.identity() == IdentityKind.ALWAYS
+                                        && column.bindsPartitions())) {
+            changed.add("GENERATED ALWAYS in the partitions of table " + table.name());
+        }
+        // A restore takes the stems in a script of these programs for those of 15.
+        if (catalog.currentDatabase().hasStems18() && StoredStems.areIn(table, catalog)) {
+            changed.add("the text search stems of PostgreSQL 18 in " + table.name());
+        }
+        return changed;
+    }
+
+    /// Returns the default privileges that only pg_dump 18 is sure to keep.
+    static List<String> changedDefaultGrants(CatalogView catalog) {
+        var changed = new ArrayList<String>();
+        for (var object : catalog.objects(CatalogPrefix.DEFAULT_GRANTS)) {
+            var grants = (DefaultGrants) object;
+            var owner = " of role " + roleName(catalog, grants.role());
+            if (grants.kind() == AclKind.LARGE_OBJECT) {
+                changed.add("the default privileges on large objects" + owner);
+            } else if (grants.list().stream().anyMatch(MaintainGrants::needsNewerDump)) {
+                changed.add("MAINTAIN in the default privileges" + owner);
             }
         }
-        return warnings;
+        return changed;
+    }
+
+    /// Returns the memberships whose options or grantors `pg_auth_members` cannot show.
+    static List<String> changedMemberships(CatalogView catalog) {
+        var changed = new ArrayList<String>();
+        for (var object : catalog.objects(CatalogPrefix.ROLE_MEMBERSHIP)) {
+            var membership = (RoleMembership) object;
+            var grant =
+                    "GRANT %s TO %s"
+                            .formatted(
+                                    roleName(catalog, membership.role()),
+                                    roleName(catalog, membership.member()));
+            boolean inherits = membership.inherits(catalog);
+            if (!membership.canSet()
+                    || inherits != catalog.requireRole(membership.member()).inherits()) {
+                changed.add(
+                        "%s WITH INHERIT %s, SET %s"
+                                .formatted(grant, inherits, membership.canSet()));
+            } else if (membership.byGrantor().stream().anyMatch(RoleMembership::isNewer)) {
+                changed.add("the several grantors of " + grant);
+            }
+        }
+        return changed;
+    }
+
+    private static String roleName(CatalogView catalog, int role) {
+        return IdentifierQuoting.quote(catalog.requireRole(role).name());
     }
 
     private static List<String> changedColumns(CatalogView catalog, Relation table) {
@@ -161,13 +193,5 @@ final class DumpLosses {
     /// Leaves out the oids of functions, which older releases did not write.
     private static String expression(Column column) {
         return String.valueOf(column.defaultText()).replaceAll("/\\*oid \\d+\\*/", "");
-    }
-
-    private static Stream<Grants.Grant> grants(CatalogView catalog) {
-        return Stream.of(CatalogPrefix.GRANTS, CatalogPrefix.DEFAULT_GRANTS)
-                .flatMap(kind -> catalog.objects(kind).stream())
-                .map(one ->
-                        one instanceof Grants grants ? grants.list() : ((DefaultGrants) one).list())
-                .flatMap(List::stream);
     }
 }

@@ -7,7 +7,6 @@ import dev.mainstay.sql.ast.SessionStmt.ExplainStmt;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.ast.TypeName;
 import dev.mainstay.sql.catalog.CatalogView;
-import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.SessionCatalog;
 import dev.mainstay.sql.error.Notice;
@@ -194,10 +193,6 @@ public interface Engine {
 
     /// Analyzes the WHERE clause of a COPY FROM, only to raise its errors.
     void checkCondition(Relation table, Expression where, StatementContext work);
-
-    /// Prepares text search for rows that come from another server. Returns whether the catalog has
-    /// changed.
-    boolean noteImport(Relation table, List<Column> columns, StatementContext work);
 
     /// Executes a DDL or maintenance statement. Returns the row count if the command tag has one,
     /// else -1.

@@ -136,6 +136,11 @@ public final class SessionBackend implements Backend {
     }
 
     @Override
+    public boolean isRestoringNewerDump() {
+        return context.settings.hasNewerDumpPreamble();
+    }
+
+    @Override
     public boolean isDumping() {
         return isDumping;
     }

@@ -41,9 +41,10 @@ final class CachedRelation implements SystemScan.Table {
 
     private static final int MEASURED_OBJECTS_MAX = 10_000;
 
-    /// The relations whose rows differ for pg_dump: see [AclItems#ofTable] and [IndexTables].
+    /// The relations whose rows differ for pg_dump: see [AclItems#ofTable], [IndexTables] and
+    /// [ObjectTables#settings].
     private static final Set<String> DIFFERENT_IN_DUMPS =
-            Set.of("pg_class", "pg_default_acl", "pg_init_privs", "pg_index");
+            Set.of("pg_class", "pg_default_acl", "pg_init_privs", "pg_index", "pg_db_role_setting");
 
     private final String name;
     private final Set<String> keys;

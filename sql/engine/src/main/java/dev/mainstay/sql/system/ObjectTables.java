@@ -8,6 +8,7 @@ import dev.mainstay.sql.catalog.Comment;
 import dev.mainstay.sql.catalog.DefaultGrants;
 import dev.mainstay.sql.catalog.PgDatabase;
 import dev.mainstay.sql.catalog.RoleSettings;
+import dev.mainstay.sql.catalog.StoredStems;
 import dev.mainstay.sql.kind.AclKind;
 import dev.mainstay.sql.setting.ServerVersion;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
@@ -177,7 +178,7 @@ final class ObjectTables {
     }
 
     static void settings(SystemScan request) {
-        for (var settings : withStemmers(request.catalog())) {
+        for (var settings : withStemmers(request.catalog(), request.env().isDumping())) {
             if (settings.database() != RoleSettings.SYSTEM) {
                 request.add(
                         new SystemRowBuilder(3)
@@ -189,8 +190,9 @@ final class ObjectTables {
     }
 
     /// Returns the stored settings, and the stemmers of each database whose reported version
-    /// implies others. So a dump that creates the database keeps its stemmers.
-    private static List<RoleSettings> withStemmers(CatalogView catalog) {
+    /// implies others. pg_dump also sees them if its database stores stems. So a dump that creates
+    /// the database keeps its stemmers.
+    private static List<RoleSettings> withStemmers(CatalogView catalog, boolean isDumping) {
         var all = new LinkedHashMap<List<Integer>, RoleSettings>();
         for (var object : catalog.objects(CatalogPrefix.ROLE_SETTINGS)) {
             var settings = (RoleSettings) object;
@@ -199,8 +201,14 @@ final class ObjectTables {
         for (var database : catalog.databases()) {
             var own = RoleSettings.stored(catalog, database.oid(), ServerVersion.SETTING);
             var reported = RoleSettings.inDatabase(catalog, database.oid(), ServerVersion.SETTING);
+            boolean isNeeded =
+                    isDumping
+                            && database.oid() == catalog.databaseOid()
+                            && catalog.relations().stream()
+                                    .anyMatch(table -> StoredStems.areIn(table, catalog));
             if (database.allowsConnections()
-                    && (database.findsBothStems()
+                    && (isNeeded
+                            || database.findsBothStems()
                             || (database.hasStems18()
                                     ? !"18".equals(own)
                                     : "18".equals(reported)))) {

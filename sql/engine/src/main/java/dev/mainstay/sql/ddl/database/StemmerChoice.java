@@ -3,15 +3,17 @@ package dev.mainstay.sql.ddl.database;
 import static java.util.Objects.requireNonNull;
 
 import dev.mainstay.sql.ast.SessionStmt.VariableSetStmt;
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.PgDatabase;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.RoleSettings;
+import dev.mainstay.sql.catalog.StoredStems;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.StoredSettings;
 import dev.mainstay.sql.error.SqlErrors;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.setting.ServerVersion;
-import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.table.rewrite.StorageTransfer;
 import dev.mainstay.statemachine.Feature;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,11 +46,8 @@ public final class StemmerChoice {
             // Waits for DDL that is creating the first table.
             ddl.locks.lockExclusively(database);
         }
-        var relations = relations(database);
-        if (relations.isEmpty()) {
+        if (relations(database).isEmpty()) {
             followVersion(database);
-        } else if (relations.stream().anyMatch(StemmerChoice::hasVectors)) {
-            ddl.notice(keeps(database, "it has tables"));
         }
     }
 
@@ -70,18 +69,39 @@ public final class StemmerChoice {
                                     .formatted(PgDatabase.STEMMER_VERSION, value))
                     .withHint("Available values: 15, 18, both.");
         }
-        if (!value.equals(database.stemmerVersion()) && !relations(database).isEmpty()) {
-            ddl.warn(
-                    SqlState.WARNING,
-                    isBoth
-                            ? "REINDEX the indexes that call to_tsquery or its relatives"
-                            : "stored text search vectors keep their stems: recompute generated columns and the vectors that do not come from PostgreSQL %s, and REINDEX the indexes that call to_tsvector or to_tsquery"
-                                    .formatted(value));
-        }
-        ddl.put(
+        var changed =
                 database.withHasStems18(isBoth ? database.hasStems18() : value.equals("18"))
                         .withFindsBothStems(isBoth)
-                        .withAreStemsChosen(true));
+                        .withAreStemsChosen(true);
+        if (!value.equals(database.stemmerVersion())) {
+            checkStoredRows(database, changed.hasStems18() != database.hasStems18());
+        }
+        ddl.put(changed);
+    }
+
+    /// Refuses other stemmers while a table has rows for which it has computed stems by itself. The
+    /// vectors in plain columns are the user's, and may be the reason for the change.
+    private void checkStoredRows(PgDatabase database, boolean changesVectors) {
+        var catalog =
+                database.oid() == ddl.view().databaseOid()
+                        ? ddl.view()
+                        : ddl.editor.newestCommitted(database.oid());
+        var functions = changesVectors ? StoredStems.ALL_FUNCTIONS : StoredStems.QUERY_FUNCTIONS;
+        for (var table : catalog.relations()) {
+            if (StoredStems.areComputed(table, functions, catalog) && hasRows(table, catalog)) {
+                throw SqlErrors.wrongState(
+                                "cannot change %s, because \"%s\" has computed stems for its rows"
+                                        .formatted(PgDatabase.STEMMER_VERSION, table.name()))
+                        .withHint(
+                                "Drop the indexes, generated columns and constraints that call text"
+                                    + " search functions, and create them again afterwards.");
+            }
+        }
+    }
+
+    private boolean hasRows(Relation table, CatalogView catalog) {
+        return InheritanceTree.leaves(catalog, table).stream()
+                .anyMatch(leaf -> !StorageTransfer.isEmpty(leaf, ddl.context.transaction()));
     }
 
     private boolean differsFromVersion(PgDatabase database) {
@@ -90,20 +110,8 @@ public final class StemmerChoice {
     }
 
     private void followVersion(PgDatabase database) {
-        if (ddl.context.transaction().store().allows(Feature.STEMMERS_18)) {
-            ddl.put(database.withHasStems18(!database.hasStems18()));
-        } else {
-            ddl.warn(SqlState.WARNING, keeps(database, "the upgrade is not finished"));
-        }
-    }
-
-    private static String keeps(PgDatabase database, String reason) {
-        return "database \"%s\" keeps %s = %s, because %s"
-                .formatted(
-                        database.name(),
-                        PgDatabase.STEMMER_VERSION,
-                        database.stemmerVersion(),
-                        reason);
+        ddl.context.transaction().store().require(Feature.STEMMERS_18);
+        ddl.put(database.withHasStems18(!database.hasStems18()));
     }
 
     /// Returns the committed relations of a database, and those of the running transaction.
@@ -116,9 +124,5 @@ public final class StemmerChoice {
                 .filter(Relation.class::isInstance)
                 .map(Relation.class::cast)
                 .toList();
-    }
-
-    private static boolean hasVectors(Relation table) {
-        return table.columns().stream().anyMatch(column -> column.type() == Oids.TSVECTOR);
     }
 }

@@ -196,9 +196,8 @@ final class CopyCommand {
         reader.finish();
         if (rows > 0) {
 
-            if (context.engine().noteImport(table, columns, context.work())) {
-                context.env.forgetCatalog();
-            }
+            // Not before the data: psql would take the lines of a refused COPY for statements.
+            context.env.checkRestoredStems(table);
         }
         return RunningStatement.done("COPY " + rows);
     }

@@ -168,9 +168,11 @@ public final class StatementDispatcher implements Dispatcher {
             // The statement must see all that the predecessors have committed.
             return query(context.compiler.refresh(compiled), statement, arguments);
         }
-        if (statement instanceof PreparableStmt.InsertStmt insert && noteImport(insert)) {
-            context.env.forgetCatalog();
-            return query(context.compiler.refresh(compiled), statement, arguments);
+        if (statement instanceof PreparableStmt.InsertStmt insert
+                && context.settings.hasDumpPreamble()
+                && !context.isInside()) {
+            context.env.checkRestoredStems(
+                    context.engine().relation(insert.relation(), context.work()));
         }
         var tag =
                 switch (statement) {
@@ -189,16 +191,6 @@ public final class StatementDispatcher implements Dispatcher {
         boolean isCounted = !(statement instanceof PreparableStmt.CallStmt);
         return new RunningStatement(
                 compiled.columns(), rows, tag, isCounted, RunningStatement.TEXT);
-    }
-
-    /// Treats the rows of `pg_dump --inserts` like those of COPY. Returns whether the catalog has
-    /// changed.
-    private boolean noteImport(PreparableStmt.InsertStmt insert) {
-        if (!context.settings.hasDumpPreamble() || context.isInside()) {
-            return false;
-        }
-        var table = context.engine().relation(insert.relation(), context.work());
-        return context.engine().noteImport(table, table.columns(), context.work());
     }
 
     /// Runs a statement without RETURNING whose snapshot may be too old: it is unproven, or lacks
