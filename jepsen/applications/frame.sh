@@ -71,7 +71,8 @@ END
 }
 
 as_superuser -c "create role $PGUSER login password '$PGPASSWORD'" \
-  -c "create database $PGDATABASE owner $PGUSER" -c "create database ${PGDATABASE}_copy"
+  -c "create database $PGDATABASE owner $PGUSER" -c "create database ${PGDATABASE}_copy" \
+  -c "alter database ${PGDATABASE}_copy set ha.stemmer_version = $version"
 shows "^$version\." sql -c 'show server_version'
 
 # shellcheck source=/dev/null

@@ -19,13 +19,14 @@ class DumpGuardTest {
     static final String TABLES =
             "SELECT c.tableoid, c.oid, c.relname, c.relnamespace, c.relkind, c.reltype, 1"
                     + " FROM pg_class c";
+    private static final String TABLES_OF_18 = TABLES.replace(" 1 ", " 0 AS relallfrozen ");
     private static final String VALID_INDEXES =
             "select string_agg(relname, ',' order by relname) from pg_index join pg_class c"
                     + " on c.oid = indexrelid where indisvalid and indexrelid >= 16384";
 
     private static final String TABLE =
             "create role app; create table t (id int generated always as identity) partition by"
-                + " hash (id);";
+                    + " hash (id);";
 
     /// A function that claims to be immutable, and folds the case once the table `folds` has a row.
     private static final String FUNCTION =
@@ -99,8 +100,10 @@ class DumpGuardTest {
                 "grant select, maintain on t to app",
                 "grant all on t to app; revoke maintain on t from app",
                 "revoke maintain on t from postgres",
+                "grant maintain on pg_class to app",
+                "set ha.postgres_version = 18; grant all on t to app; revoke delete on t from app",
                 "set ha.ddl_rules = 17; grant select, insert, update, delete, truncate, references,"
-                    + " trigger on t to app",
+                        + " trigger on t to app",
                 "set ha.ddl_rules = 17; grant all on t to app; revoke delete on t from app",
                 "alter default privileges grant maintain on tables to app",
                 "alter default privileges grant select on large objects to app",
@@ -110,8 +113,8 @@ class DumpGuardTest {
     void whatOnlyANewerProgramKeeps_failsTheOlderOnes(String statement) {
         ask(TABLE + statement);
         assertThat(dumpError("t")).startsWith("! 0A000");
-        var of18 = TABLES.replace(" 1 ", " 0 AS relallfrozen ");
-        assertThat(errorOf("15", of18, DEFAULT_GRANTS, columnsOf("t"))).isEmpty();
+
+        assertThat(errorOf("15", TABLES_OF_18, DEFAULT_GRANTS, columnsOf("t"))).isEmpty();
     }
 
     @Test
@@ -231,10 +234,10 @@ class DumpGuardTest {
     void aMembership_failsTheDump_ifItsOptionsAreNotTheDefaults() {
         var drg =
                 "SELECT m.rolname AS \"Role name\", CASE WHEN m.rolinherit THEN 'INHERIT' END FROM"
-                    + " pg_roles m";
+                        + " pg_roles m";
         ask(
                 "create role a; create role b; create role c; grant a to b with inherit true; grant"
-                    + " a to c with admin option");
+                        + " a to c with admin option");
         assertThat(errorOf("15", MEMBERSHIPS, drg)).isEmpty();
 
         for (var options :
@@ -259,14 +262,19 @@ class DumpGuardTest {
     @ValueSource(
             strings = {
                 "alter table t add a int constraint chosen not null; alter database postgres set"
-                    + " ha.postgres_version = 18",
+                        + " ha.postgres_version = 18",
                 "create domain d int constraint chosen not null; alter database postgres set"
-                    + " ha.ddl_rules = 18",
-                "comment on constraint t_id_not_null on t is 'needed'"
+                        + " ha.ddl_rules = 18",
+                "comment on constraint t_id_not_null on t is 'needed'",
+                "set ha.postgres_version = 18; revoke select on pg_stat_io from public",
+                "set ha.ddl_rules = 18; create constraint trigger late after update on t deferrable"
+                    + " for each row execute function suppress_redundant_updates_trigger()"
             })
-    void theNameOrCommentOfANotNullConstraintOf18_failsTheDump(String statement) {
+    void whatOnlyTheShapeOf18Shows_failsEveryProgram(String statement) {
         ask(TABLE + statement);
-        assertThat(dumpError("t")).startsWith("! 0A000").contains("NOT NULL");
+        assertThat(errorOf("15", TABLES_OF_18, DEFAULT_GRANTS, columnsOf("t")))
+                .startsWith("! 0A000");
+        assertThat(errorOf("18", TABLES_OF_18, DEFAULT_GRANTS, columnsOf("t"))).isEmpty();
     }
 
     @Test

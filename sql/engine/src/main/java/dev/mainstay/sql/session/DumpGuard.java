@@ -73,8 +73,8 @@ final class DumpGuard {
             refuse(DumpLosses::changedPublications);
         } else if (query.startsWith(SUBSCRIPTIONS)) {
             refuse(DumpLosses::changedSubscriptions);
-        } else if (query.startsWith(DEFAULT_GRANTS) && !isPgDump18) {
-            refuse(DumpLosses::changedDefaultGrants);
+        } else if (query.startsWith(DEFAULT_GRANTS)) {
+            refuse(catalog -> DumpLosses.changedGrants(catalog, isPgDump18));
         }
     }
 

@@ -1,9 +1,11 @@
 package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.DefaultGrants;
+import dev.mainstay.sql.catalog.Grants;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.MaintainGrants;
@@ -12,6 +14,7 @@ import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.RoleMembership;
 import dev.mainstay.sql.catalog.RoleSettings;
+import dev.mainstay.sql.catalog.Shape18;
 import dev.mainstay.sql.catalog.StoredStems;
 import dev.mainstay.sql.catalog.Subscription;
 import dev.mainstay.sql.kind.AclKind;
@@ -44,6 +47,15 @@ final class DumpLosses {
                             changed.add(
                                     "temporal key %s of table %s"
                                             .formatted(index.name(), table.name())));
+            table.triggers().stream()
+                    .filter(trigger ->
+                            trigger.isDeferrable()
+                                    && (trigger.runsAsWriter()
+                                            || isSetTo18(catalog, DdlRules.SETTING)))
+                    .forEach(trigger ->
+                            changed.add(
+                                    "the role of deferred trigger %s of table %s"
+                                            .formatted(trigger.name(), table.name())));
         }
         changed.addAll(changedNotNullNames(catalog, dumped));
         return changed;
@@ -77,12 +89,7 @@ final class DumpLosses {
     /// database that is set up for 18.
     private static List<String> changedNotNullNames(CatalogView catalog, List<Relation> dumped) {
         boolean hasNames =
-                Stream.of(ServerVersion.SETTING, DdlRules.SETTING)
-                        .anyMatch(name ->
-                                "18"
-                                        .equals(
-                                                RoleSettings.inDatabase(
-                                                        catalog, catalog.databaseOid(), name)));
+                isSetTo18(catalog, ServerVersion.SETTING) || isSetTo18(catalog, DdlRules.SETTING);
         var ofDomains =
                 NotNullConstraint.withDetails(catalog).filter(one -> one.column().number() == 0);
         return Stream.concat(
@@ -94,12 +101,16 @@ final class DumpLosses {
                 .toList();
     }
 
+    private static boolean isSetTo18(CatalogView catalog, String setting) {
+        return "18".equals(RoleSettings.inDatabase(catalog, catalog.databaseOid(), setting));
+    }
+
     /// Returns what pg_dump 18 keeps of a relation even in the shape of 15, and older versions may
     /// not.
     static List<String> changedByOlderPrograms(CatalogView catalog, Relation table) {
         var changed = new ArrayList<String>();
         var grants = catalog.grants(BuiltInObjects.CLASS_RELATION, table.oid(), 0);
-        if (grants != null && grants.list().stream().anyMatch(MaintainGrants::needsNewerDump)) {
+        if (grants != null && needsNewerDump(grants.list())) {
             changed.add("the privilege MAINTAIN on " + table.name());
         }
         if (table.isPartitioned()
@@ -116,19 +127,37 @@ final class DumpLosses {
         return changed;
     }
 
-    /// Returns the default privileges that only pg_dump 18 is sure to keep.
-    static List<String> changedDefaultGrants(CatalogView catalog) {
+    /// Returns the lost privileges that belong to no dumped relation: the default privileges, and
+    /// those on system relations.
+    static List<String> changedGrants(CatalogView catalog, boolean isPgDump18) {
         var changed = new ArrayList<String>();
+        for (var object : catalog.objects(CatalogPrefix.GRANTS)) {
+            if (object instanceof Grants grants
+                    && grants.catalog() == BuiltInObjects.CLASS_RELATION
+                    && CatalogKeys.isBuiltIn(grants.object())
+                    && catalog.relation(grants.object()) instanceof Relation system
+                    && (Shape18.added(system.name()) != null
+                            || (!isPgDump18 && needsNewerDump(grants.list())))) {
+                changed.add("the privileges on " + system.name());
+            }
+        }
+        if (isPgDump18) {
+            return changed;
+        }
         for (var object : catalog.objects(CatalogPrefix.DEFAULT_GRANTS)) {
             var grants = (DefaultGrants) object;
             var owner = " of role " + roleName(catalog, grants.role());
             if (grants.kind() == AclKind.LARGE_OBJECT) {
                 changed.add("the default privileges on large objects" + owner);
-            } else if (grants.list().stream().anyMatch(MaintainGrants::needsNewerDump)) {
+            } else if (needsNewerDump(grants.list())) {
                 changed.add("MAINTAIN in the default privileges" + owner);
             }
         }
         return changed;
+    }
+
+    private static boolean needsNewerDump(List<Grants.Grant> acl) {
+        return acl.stream().anyMatch(MaintainGrants::needsNewerDump);
     }
 
     /// Returns the memberships whose options or grantors `pg_auth_members` cannot show.

@@ -406,8 +406,14 @@ public final class GrantDdl {
         return isTable && isWhole ? list.withoutMaintainOfOwner() : list;
     }
 
+    /// Returns whether MAINTAIN is a privilege like any other, as it is since PostgreSQL 17. A
+    /// session that has chosen no rules follows the reported version, unless it restores an older
+    /// dump.
     private boolean isExact() {
-        return ddl.backend().ddlRules().isAtLeast(DdlRules.V17);
+        var rules = ddl.backend().ddlRules();
+        return rules == DdlRules.AUTO
+                ? ddl.view().hasShape18() && !ddl.backend().isRestoringDump()
+                : rules.isAtLeast(DdlRules.V17);
     }
 
     /// Revokes privileges on a table. In PostgreSQL 15 no REVOKE keeps an owner from maintaining
