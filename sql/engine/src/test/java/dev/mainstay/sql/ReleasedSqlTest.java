@@ -30,16 +30,11 @@ class ReleasedSqlTest {
 
     /// Returns the lines of an answer without the last one, which is the command's tag.
     private List<String> run(String sql) {
-        client.notices.clear();
+
         var answer = client.ask(session, sql.replace("MAX", LARGEST).replace("MIN", SMALLEST));
         assertThat(answer).as(sql).doesNotContain("!");
         var lines = answer.lines().toList();
         return lines.subList(0, lines.size() - 1);
-    }
-
-    private List<String> warnings(String sql) {
-        run(sql);
-        return client.notices;
     }
 
     @Test

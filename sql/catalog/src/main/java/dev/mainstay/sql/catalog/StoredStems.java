@@ -111,7 +111,7 @@ public final class StoredStems {
     public static void checkRestore(Relation table, boolean isNewerDump, CatalogView catalog) {
         var database = catalog.currentDatabase();
         boolean fits =
-                isNewerDump || database.findsBothStems()
+                (isNewerDump || database.findsBothStems())
                         ? database.areStemsChosen()
                         : !database.hasStems18();
         if (fits || !areIn(table, catalog)) {

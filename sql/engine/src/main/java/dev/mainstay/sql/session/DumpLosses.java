@@ -132,10 +132,12 @@ final class DumpLosses {
     static List<String> changedGrants(CatalogView catalog, boolean isPgDump18) {
         var changed = new ArrayList<String>();
         for (var object : catalog.objects(CatalogPrefix.GRANTS)) {
-            if (object instanceof Grants grants
-                    && grants.catalog() == BuiltInObjects.CLASS_RELATION
-                    && CatalogKeys.isBuiltIn(grants.object())
-                    && catalog.relation(grants.object()) instanceof Relation system
+            var grants = (Grants) object;
+            boolean isOfSystem =
+                    grants.catalog() == BuiltInObjects.CLASS_RELATION
+                            && CatalogKeys.isBuiltIn(grants.object());
+            var system = isOfSystem ? catalog.relation(grants.object()) : null;
+            if (system != null
                     && (Shape18.added(system.name()) != null
                             || (!isPgDump18 && needsNewerDump(grants.list())))) {
                 changed.add("the privileges on " + system.name());
