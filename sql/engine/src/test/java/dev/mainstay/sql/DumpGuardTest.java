@@ -268,7 +268,7 @@ class DumpGuardTest {
                 "comment on constraint t_id_not_null on t is 'needed'",
                 "set ha.postgres_version = 18; revoke select on pg_stat_io from public",
                 "set ha.ddl_rules = 18; create constraint trigger late after update on t deferrable"
-                    + " for each row execute function suppress_redundant_updates_trigger()"
+                        + " for each row execute function suppress_redundant_updates_trigger()"
             })
     void whatOnlyTheShapeOf18Shows_failsEveryProgram(String statement) {
         ask(TABLE + statement);
