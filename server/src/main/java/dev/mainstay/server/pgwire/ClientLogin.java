@@ -13,6 +13,7 @@ import dev.mainstay.sql.session.client.Login;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import java.util.Map;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /// The steps of one login that the SQL port and SQL over gRPC share. Used by one thread, which may
@@ -21,15 +22,21 @@ public final class ClientLogin {
 
     /// The connection on which a client asks.
     ///
-    /// @param chain the client's certificates; null if it has shown none
+    /// @param tls null in plain text
     public record Origin(
-            InetSocketAddress client,
-            InetSocketAddress server,
-            boolean isEncrypted,
-            X509Certificate @Nullable [] chain) {
+            InetSocketAddress client, InetSocketAddress server, @Nullable SSLSession tls) {
+
+        public boolean isEncrypted() {
+            return tls != null;
+        }
+
+        /// Returns the client's certificates; null if it has shown none.
+        public X509Certificate @Nullable [] chain() {
+            return Tls.peerChain(tls);
+        }
 
         public @Nullable String certificateName() {
-            return JoinToken.isToken(chain) ? null : Tls.commonName(chain);
+            return JoinToken.isToken(chain()) ? null : Tls.commonName(chain());
         }
     }
 
@@ -54,7 +61,7 @@ public final class ClientLogin {
     /// Checks the encryption, and waits briefly for the newest roles, unless the client's settings
     /// ask for a weaker read mode.
     public void begin(Map<String, String> settings) {
-        if (!origin.isEncrypted && port.wantsTls(origin.client.getAddress())) {
+        if (!origin.isEncrypted() && port.wantsTls(origin.client.getAddress())) {
             throw LoginRules.refused("connections from other machines must be encrypted")
                     .withHint("Connect with sslmode=require, or verify-full.");
         }
@@ -69,7 +76,7 @@ public final class ClientLogin {
     public HbaRule.Client client(CatalogView catalog) {
         return new HbaRule.Client(
                 origin.client.getAddress(),
-                origin.isEncrypted,
+                origin.isEncrypted(),
                 user,
                 database,
                 group -> isMember(catalog, user, group));
@@ -95,7 +102,8 @@ public final class ClientLogin {
                 origin.client.getPort(),
                 origin.server.getAddress().getHostAddress(),
                 origin.server.getPort(),
-                ClientAuthentication.systemUser(rule, user, origin.certificateName()));
+                ClientAuthentication.systemUser(rule, user, origin.certificateName()),
+                origin.tls);
     }
 
     /// Logs why the login has failed, and returns the error for the client. A refusal by an

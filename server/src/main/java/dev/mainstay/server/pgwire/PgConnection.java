@@ -229,8 +229,7 @@ final class PgConnection implements Runnable {
     private MessageLoop open(StartupPackets.Open startup) throws IOException {
         clientChain = encryption.clientChain();
         var server = new InetSocketAddress(socket.getLocalAddress(), socket.getLocalPort());
-        var origin =
-                new ClientLogin.Origin(clientAddress(), server, encryption.isOn(), clientChain);
+        var origin = new ClientLogin.Origin(clientAddress(), server, encryption.session());
         var steps = new ClientLogin(port, sessions, origin, startup.user(), startup.database());
         requested = steps;
         steps.begin(startup.parameters());

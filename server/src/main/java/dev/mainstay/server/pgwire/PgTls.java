@@ -4,6 +4,7 @@ import dev.mainstay.server.security.Tls;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /// Switches a client's connection to TLS, after SSLRequest or by direct negotiation.
@@ -27,8 +28,9 @@ final class PgTls {
         this.in = in;
     }
 
-    boolean isOn() {
-        return secured != null;
+    /// Returns null in plain text.
+    @Nullable SSLSession session() {
+        return secured == null ? null : secured.engine.getSession();
     }
 
     /// Returns whether TLS is configured and not yet in use.
@@ -66,7 +68,7 @@ final class PgTls {
 
     /// Returns the client's certificate chain; null if it sent none.
     X509Certificate @Nullable [] clientChain() {
-        return secured == null ? null : Tls.peerChain(secured.engine.getSession());
+        return Tls.peerChain(session());
     }
 
     /// See [Tls#endPoint]; null in plain text.

@@ -121,6 +121,21 @@ class PgTlsTest {
     }
 
     @Test
+    void pgStatSsl_describesTheConnection() throws IOException, SQLException {
+        var query =
+                "select concat_ws(' ', ssl, version, cipher ~ '^TLS_', bits >= 128, client_dn,"
+                        + " client_serial > 0, issuer_dn ~ '^/') from pg_stat_ssl"
+                        + " where pid = pg_backend_pid()";
+        try (var plain = connect(near, "disable", "");
+                var encrypted = connect(far, "verify-full", "");
+                var certified = connect(ours.client("ann"))) {
+            assertThat(Clients.answer(plain, query)).isEqualTo("f");
+            assertThat(Clients.answer(encrypted, query)).isEqualTo("t TLSv1.3 t t");
+            assertThat(Clients.answer(certified, query)).isEqualTo("t TLSv1.3 t t /CN=ann t t");
+        }
+    }
+
+    @Test
     void aRevokedCertificate_endsItsSession_andBeginsNoOther() throws IOException, SQLException {
         var gone = ours.client("gone");
         try (var before = connect(gone);

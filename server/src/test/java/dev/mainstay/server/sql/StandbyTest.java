@@ -596,6 +596,25 @@ class StandbyTest {
     }
 
     @Test
+    void theDetailsOfReplication_needPgReadAllStats() throws Exception {
+        try (var two = DevServer.open(0, new MemoryReplica(), "n2");
+                var other = Clients.connect(two)) {
+            var senders =
+                    "SELECT concat(count(application_name), count(replay_lsn)) FROM"
+                        + " pg_stat_replication";
+            Clients.answer(other, "CREATE ROLE plain; SET ROLE pg_monitor");
+            assertThat(Clients.answer(other, senders)).isEqualTo("11");
+            Clients.answer(other, "SET ROLE plain");
+            assertThat(Clients.answer(other, senders)).isEqualTo("10");
+        }
+        answer("CREATE ROLE plain; SET ROLE plain");
+        replica.setStandby(true);
+        assertThat(answer("SELECT concat(count(pid), count(status)) FROM pg_stat_wal_receiver"))
+                .isEqualTo("10");
+        assertThat(answer("SHOW primary_conninfo")).startsWith("42501 ");
+    }
+
+    @Test
     void aRole_cannotLowerItsOwnLeastDurability() throws SQLException {
         answer("CREATE ROLE r");
         answer("ALTER ROLE r SET ha.min_synchronous_commit = on");

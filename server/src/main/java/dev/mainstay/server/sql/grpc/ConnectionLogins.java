@@ -3,7 +3,6 @@ package dev.mainstay.server.sql.grpc;
 import com.google.protobuf.ByteString;
 import dev.mainstay.client.proto.SqlLogin;
 import dev.mainstay.server.pgwire.ClientLogin;
-import dev.mainstay.server.security.Tls;
 import dev.mainstay.server.security.hba.HbaRule;
 import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.support.Deadline;
@@ -61,8 +60,7 @@ final class ConnectionLogins {
         return new ClientLogin.Origin(
                 address(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
                 address(Grpc.TRANSPORT_ATTR_LOCAL_ADDR),
-                tls != null,
-                Tls.peerChain(tls));
+                tls);
     }
 
     private InetSocketAddress address(Attributes.Key<SocketAddress> key) {

@@ -3,8 +3,8 @@ package dev.mainstay.sql.service;
 import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
 
-/// How far a session's running index build or COPY has come, for the `pg_stat_progress_*` views.
-/// The session's thread writes it, and any thread reads it.
+/// How far a session's long command has come, for the `pg_stat_progress_*` views. The session's
+/// thread writes it, and any thread reads it.
 public final class Progress {
 
     public enum Counter {

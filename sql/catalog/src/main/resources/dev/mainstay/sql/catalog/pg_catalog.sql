@@ -77,7 +77,7 @@ SELECT c.oid AS relid, n.nspname AS schemaname, c.relname,
     pg_stat_get_tuples_inserted(c.oid) AS n_tup_ins,
     pg_stat_get_tuples_updated(c.oid) AS n_tup_upd,
     pg_stat_get_tuples_deleted(c.oid) AS n_tup_del, 0::bigint AS n_tup_hot_upd,
-    pg_stat_get_live_tuples(c.oid) AS n_live_tup, 0::bigint AS n_dead_tup,
+    pg_stat_get_live_tuples(c.oid) AS n_live_tup, NULL::bigint AS n_dead_tup,
     pg_stat_get_mod_since_analyze(c.oid) AS n_mod_since_analyze,
     pg_stat_get_ins_since_vacuum(c.oid) AS n_ins_since_vacuum,
     pg_stat_get_last_vacuum_time(c.oid) AS last_vacuum, NULL::timestamptz AS last_autovacuum,
@@ -136,9 +136,9 @@ WHERE p.prolang <> 12 AND pg_stat_get_xact_function_calls(p.oid) IS NOT NULL;
 
 CREATE VIEW pg_statio_all_tables AS
 SELECT c.oid AS relid, n.nspname AS schemaname, c.relname,
-    0::bigint AS heap_blks_read, 0::bigint AS heap_blks_hit, 0::bigint AS idx_blks_read,
-    0::bigint AS idx_blks_hit, 0::bigint AS toast_blks_read, 0::bigint AS toast_blks_hit,
-    0::bigint AS tidx_blks_read, 0::bigint AS tidx_blks_hit
+    NULL::bigint AS heap_blks_read, NULL::bigint AS heap_blks_hit, NULL::bigint AS idx_blks_read,
+    NULL::bigint AS idx_blks_hit, NULL::bigint AS toast_blks_read, NULL::bigint AS toast_blks_hit,
+    NULL::bigint AS tidx_blks_read, NULL::bigint AS tidx_blks_hit
 FROM pg_class c LEFT JOIN pg_namespace n ON n.oid = c.relnamespace
 WHERE c.relkind IN ('r', 't', 'm');
 
@@ -170,8 +170,8 @@ SELECT * FROM pg_stat_all_indexes
 WHERE schemaname NOT IN ('pg_catalog', 'information_schema') AND schemaname !~ '^pg_toast';
 
 CREATE VIEW pg_statio_all_indexes AS
-SELECT relid, indexrelid, schemaname, relname, indexrelname, 0::bigint AS idx_blks_read,
-    0::bigint AS idx_blks_hit
+SELECT relid, indexrelid, schemaname, relname, indexrelname, NULL::bigint AS idx_blks_read,
+    NULL::bigint AS idx_blks_hit
 FROM pg_stat_all_indexes;
 
 CREATE VIEW pg_statio_sys_indexes AS
@@ -183,8 +183,8 @@ SELECT * FROM pg_statio_all_indexes
 WHERE schemaname NOT IN ('pg_catalog', 'information_schema') AND schemaname !~ '^pg_toast';
 
 CREATE VIEW pg_statio_all_sequences AS
-SELECT c.oid AS relid, n.nspname AS schemaname, c.relname, 0::bigint AS blks_read,
-    0::bigint AS blks_hit
+SELECT c.oid AS relid, n.nspname AS schemaname, c.relname, NULL::bigint AS blks_read,
+    NULL::bigint AS blks_hit
 FROM pg_class c LEFT JOIN pg_namespace n ON n.oid = c.relnamespace
 WHERE c.relkind = 'S';
 
@@ -249,6 +249,18 @@ FROM pg_stat_bgwriter;
 
 CREATE VIEW pg_catalog_18.pg_wait_events AS
 VALUES ('IPC', 'SyncRep', 'Waiting until the members that synchronous_commit names have a commit'),
+    ('IPC', 'LeaderSearch', 'Waiting for a leader that can be reached and serves'),
+    ('IPC', 'LeaderReply', 'Waiting for the answer of the leader'),
+    ('IPC', 'MemberReply', 'Waiting for the answer of another member'),
+    ('IPC', 'ExecuteGather', 'Waiting for a range of a parallel scan'),
+    ('IPC', 'ReadBarrier', 'Waiting until this node has every acknowledged write'),
+    ('IPC', 'LogApply', 'Waiting until this node has applied a part of the log'),
+    ('IPC', 'NodeStart', 'Waiting for the start of this node or of the cluster'),
+    ('IPC', 'ClusterChange', 'Waiting for a switchover, a change of the members or the archiver'),
+    ('IPC', 'ReplicationSlot', 'Waiting for a replication slot or its consumer'),
+    ('IPC', 'ExternalReply', 'Waiting for the answer of the archive or a publisher'),
+    ('Timeout', 'BulkPacing', 'Waiting so that the members keep up with a large transaction'),
+    ('Client', 'ClientWrite', 'Waiting to write data to the client'),
     ('Lock', 'advisory', 'Waiting for an advisory lock'),
     ('Lock', 'relation', 'Waiting for a lock on a relation'),
     ('Lock', 'virtualxid', 'Waiting for another transaction to end'),

@@ -24,6 +24,7 @@ import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.plan.TableSample;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Query;
+import dev.mainstay.sql.service.Progress;
 import dev.mainstay.sql.service.TableActivity.Event;
 import dev.mainstay.sql.session.Engine.StatementContext;
 import dev.mainstay.sql.table.layout.TableLayout;
@@ -172,8 +173,15 @@ public final class AnalyzeTables {
                 own.put(kind, activity.count(table.oid(), kind));
             }
             boolean isSampled = !hasWritten && isTooLargeToScan(table);
-            var statistics = statistics(table, before, isSampled);
-            editor.put(statistics.after(before.statistics(table.oid()), table.storage(), false));
+            var progress = work.env().session().progress();
+            progress.begin(new Progress.Task("ANALYZE", table.oid(), 0, "acquiring sample rows"));
+            try {
+                var statistics = statistics(table, before, isSampled);
+                editor.put(
+                        statistics.after(before.statistics(table.oid()), table.storage(), false));
+            } finally {
+                progress.end();
+            }
             // ANALYZE's own scans must not count as sequential scans, which hint at a missing
             // index.
             own.forEach((kind, count) ->

@@ -20,6 +20,7 @@ final class ClusterTables {
 
     private static final long EPOCH_MILLIS = 946_684_800_000L;
     private static final long MILLI = 1_000;
+    private static final int READ_ALL_STATS = 3375;
 
     private ClusterTables() {}
 
@@ -27,6 +28,7 @@ final class ClusterTables {
         tables.put("pg_stat_replication", ClusterTables::senders);
         tables.put("pg_stat_wal_receiver", ClusterTables::receiver);
         tables.put("pg_replication_slots", ClusterTables::slots);
+        tables.put("pg_stat_replication_slots", ClusterTables::slotCounters);
         tables.put("ha.replication_bandwidth", ClusterTables::bandwidth);
         tables.put("pg_hba_file_rules", ClusterTables::hbaRules);
         tables.put("ha.members", ClusterTables::members);
@@ -72,6 +74,11 @@ final class ClusterTables {
         return request.env().engine().cluster();
     }
 
+    static boolean readsAllStatistics(SystemScan request) {
+        var identity = request.env().session().identity();
+        return identity.isSuperuser() || identity.isMemberOf(READ_ALL_STATS);
+    }
+
     private static boolean isInRecovery(SystemScan request) {
         return request.env().session().backend().isInRecovery();
     }
@@ -108,12 +115,17 @@ final class ClusterTables {
             var host = host(raft);
             var sender = node.sender();
             var address = address(host);
-            request.add(
+            var cells =
                     new SystemRowBuilder(20)
                             .value(sender == null ? null : sender.processId())
                             .nulls(2)
-                            .text(node.name())
-                            .value(address)
+                            .text(node.name());
+            if (!readsAllStatistics(request)) {
+                request.add(cells.nulls(16));
+                continue;
+            }
+            request.add(
+                    cells.value(address)
                             .text(address == null ? host : null)
                             .int4(port(raft))
                             .value(sender == null ? null : sender.startMicros())
@@ -192,25 +204,27 @@ final class ClusterTables {
         if (!isInRecovery(request)) {
             return;
         }
+        var cells = new SystemRowBuilder(15).int4((int) ProcessHandle.current().pid());
+        if (!readsAllStatistics(request)) {
+            request.add(cells.nulls(14));
+            return;
+        }
         var position = cluster(request).position();
         var upstream = cluster(request).upstream();
         var leader = upstream == null ? leaderAddress(request) : upstream.sqlAddress();
         boolean isStreaming = upstream == null ? leader != null : upstream.isStreaming();
         long staleness = cluster(request).stalenessMillis();
         var heard = staleness < 0 ? null : now() - staleness * MILLI;
-        var cells =
-                new SystemRowBuilder(15)
-                        .int4((int) ProcessHandle.current().pid())
-                        .text(isStreaming ? "streaming" : "waiting")
-                        .nulls(2)
-                        .value(position.lsn())
-                        .value(position.lsn())
-                        .int4((int) position.term())
-                        .value(heard)
-                        .value(heard)
-                        .value(position.lsn())
-                        .value(heard)
-                        .nulls(1);
+        cells.text(isStreaming ? "streaming" : "waiting")
+                .nulls(2)
+                .value(position.lsn())
+                .value(position.lsn())
+                .int4((int) position.term())
+                .value(heard)
+                .value(heard)
+                .value(position.lsn())
+                .value(heard)
+                .nulls(1);
         if (leader == null) {
             request.add(cells.nulls(3));
             return;
@@ -247,6 +261,16 @@ final class ClusterTables {
                             .value(isLogical ? (Object) false : null)
                             .text("lost".equals(slot.status()) ? reason : null)
                             .flag(slot.definition().isFailover()));
+        }
+    }
+
+    /// Produces `pg_stat_replication_slots`. Decoding counts nothing, so only the names are known.
+    private static void slotCounters(SystemScan request) {
+        for (var slot : request.env().session().slots().all()) {
+            if (slot.definition().plugin() != null) {
+                var name = SlotFunctions.fields(request.env(), slot)[0];
+                request.add(new SystemRowBuilder(10).value(name).nulls(9));
+            }
         }
     }
 

@@ -15,6 +15,7 @@ import dev.mainstay.sql.service.TableSizes;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,21 @@ final class RelationTables {
     private static final int OID = 1;
     private static final int NAME = 2;
     private static final int NAMESPACE = 3;
+
+    /// The catalogs that have the same rows in all databases.
+    private static final Set<String> SHARED =
+            Set.of(
+                    "pg_auth_members",
+                    "pg_authid",
+                    "pg_database",
+                    "pg_db_role_setting",
+                    "pg_parameter_acl",
+                    "pg_replication_origin",
+                    "pg_shdepend",
+                    "pg_shdescription",
+                    "pg_shseclabel",
+                    "pg_subscription",
+                    "pg_tablespace");
 
     private RelationTables() {}
 
@@ -89,7 +105,7 @@ final class RelationTables {
                         .int4(0)
                         .oid(0)
                         .flag(!relation.indexes().isEmpty())
-                        .flag(false)
+                        .flag(isSystem && SHARED.contains(relation.name()))
                         .letter(persistence(relation).letter())
                         .letter(kind.letter())
                         .int2(request.columns(relation).size())

@@ -18,6 +18,7 @@ import dev.mainstay.sql.type.time.Timestamps;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The relations about the session and the node: settings, time zones, and those that `ServerRows`
@@ -25,6 +26,16 @@ import org.jspecify.annotations.Nullable;
 final class ServerTables {
 
     private static final Map<String, Seed.Row> SETTINGS = settingRows();
+
+    /// The counters that are truly 0: those of PostgreSQL's buffers and their writers, the times
+    /// that are 0 while their tracking is off, and checksum failures, which end the node. Monitors
+    /// drop a whole row if one of them is NULL. A counter of anything that does happen is NULL
+    /// unless the session supplies it.
+    private static final Pattern NEVER_HAPPENS =
+            Pattern.compile(
+                    "((shared|local)_)?blks_.*|buffers_.*|maxwritten_clean|checkpoints?_.*"
+                            + "|wal_fpi|wal_buffers_full|.*(blk_read|blk_write|_plan)_time|plans"
+                            + "|wal_(write|sync)_time|checksum_failures");
 
     private ServerTables() {}
 
@@ -143,18 +154,18 @@ final class ServerTables {
                 for (int i = 0; i < row.length; i++) {
                     var column = columns.get(i);
                     var value = values.get(column.name());
-                    row[i] =
-                            value == null && hasCounters(relation, values.get("queryid") != null)
-                                    ? zero(column.type())
-                                    : value;
+                    boolean isZero =
+                            value == null
+                                    && hasCounters(relation, values.get("queryid") != null)
+                                    && NEVER_HAPPENS.matcher(column.name()).matches();
+                    row[i] = isZero ? zero(column.type()) : value;
                 }
                 request.rows().accept(row);
             }
         };
     }
 
-    /// Returns whether a relation's numbers are counters. Monitors drop a whole row if one is NULL,
-    /// so the counters of things that do not exist here, such as shared buffers, are 0.
+    /// Returns whether a relation's row has counters, and is not hidden from the user.
     private static boolean hasCounters(String relation, boolean isOfStatement) {
         return switch (relation) {
             case "pg_stat_bgwriter", "pg_stat_database", "pg_stat_wal" -> true;

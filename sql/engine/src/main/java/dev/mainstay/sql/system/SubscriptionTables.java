@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 /// The relations about subscriptions. All but the workers' own status is replicated, so every
 /// member shows the same.
 final class SubscriptionTables {
-    private static final int READ_ALL_STATS = 3375;
 
     private SubscriptionTables() {}
 
@@ -163,7 +162,6 @@ final class SubscriptionTables {
     /// Produces `ha.subscriptions`. An error may quote a row, so only monitors see it.
     private static void summary(SystemScan request) {
         var backend = request.env().session().backend();
-        var identity = request.env().session().identity();
         for (var one : all(request)) {
             var store = store(request, one);
             var catalog = backend.catalogOf(one.database());
@@ -181,10 +179,7 @@ final class SubscriptionTables {
                 state = "disabled";
                 error = one.options().isEnabled() ? Subscription.RESTORED : error;
             }
-            boolean isHidden =
-                    error != null
-                            && !identity.isSuperuser()
-                            && !identity.isMemberOf(READ_ALL_STATS);
+            boolean isHidden = error != null && !ClusterTables.readsAllStatistics(request);
             request.add(
                     new SystemRowBuilder(7)
                             .text(one.name())

@@ -5,6 +5,7 @@ import static dev.mainstay.sql.system.ServerTables.served;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Shape18;
+import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.service.MemberRequest.StatementDetails;
 import dev.mainstay.sql.service.SystemTables;
@@ -15,8 +16,27 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Maps each computed relation of `pg_catalog` and `ha` to the code that produces its rows. A
-/// relation that is not listed here is empty, because its kind of object does not exist.
+/// relation that is not listed here is refused, so that none is empty by mistake.
 public final class SystemCatalog implements SystemTables {
+
+    /// The relations about things that cannot exist here: objects whose DDL is refused, parts of
+    /// PostgreSQL's build, memory and storage, and its claims of conformance to the standard.
+    private static final String EMPTY =
+            """
+            pg_event_trigger pg_foreign_data_wrapper pg_foreign_server pg_foreign_table
+            pg_ident_file_mappings pg_parameter_acl pg_prepared_xacts pg_rules pg_seclabel
+            pg_seclabels pg_shseclabel pg_transform pg_user_mapping pg_user_mappings
+
+            pg_aios pg_backend_memory_contexts pg_config pg_conversion pg_shmem_allocations
+            pg_shmem_allocations_numa pg_stat_io pg_stat_progress_basebackup
+            pg_stat_progress_vacuum pg_stat_recovery_prefetch pg_stat_slru
+
+            _pg_foreign_data_wrappers _pg_foreign_servers _pg_foreign_table_columns
+            _pg_foreign_tables _pg_user_mappings column_options foreign_data_wrapper_options
+            foreign_data_wrappers foreign_server_options foreign_servers foreign_table_options
+            foreign_tables transforms user_mapping_options user_mappings
+            sql_features sql_implementation_info sql_parts sql_sizing
+            """;
 
     private static final Map<String, SystemScan.Table> TABLES = tables();
 
@@ -47,6 +67,8 @@ public final class SystemCatalog implements SystemTables {
                     : new VariantRows(
                             variant,
                             table.open(new SystemScan(VariantRows.basePins(variant, pins), env)));
+        } else if (described != null) {
+            throw SqlException.unsupported("reading " + described.name());
         }
         return rows.iterator();
     }
@@ -103,6 +125,12 @@ public final class SystemCatalog implements SystemTables {
         addServed(tables);
         seeds(tables);
         OperatorRows.addTo(tables);
+        // LargeObjectRows adds the rows of these two.
+        tables.put("pg_largeobject", _ -> {});
+        tables.put("pg_largeobject_metadata", _ -> {});
+        for (var name : EMPTY.strip().split("\\s+", -1)) {
+            tables.put(name, _ -> {});
+        }
         return tables;
     }
 
@@ -117,6 +145,8 @@ public final class SystemCatalog implements SystemTables {
                     "pg_stat_bgwriter",
                     "pg_stat_database",
                     "pg_stat_database_conflicts",
+                    "pg_stat_progress_analyze",
+                    "pg_stat_progress_cluster",
                     "pg_stat_progress_copy",
                     "pg_stat_progress_create_index",
                     "pg_stat_ssl",

@@ -30,6 +30,9 @@ class SystemCatalogTest {
                     "pg_stat_archiver",
                     "pg_stat_bgwriter",
                     "pg_stat_database",
+                    "pg_stat_progress_analyze",
+                    "pg_stat_progress_cluster",
+                    "pg_stat_replication_slots",
                     "pg_stat_progress_copy",
                     "pg_stat_progress_create_index",
                     "pg_stat_ssl",
@@ -71,7 +74,9 @@ class SystemCatalogTest {
     void everyRow_hasTheTypesOfItsColumns() {
         for (var relation : env.catalog().relations()) {
             var names = relation.columns().stream().map(Column::name).toList();
-            if (relation.namespace() == 11 && !OF_THE_CLUSTER.contains(relation.name())) {
+            if (relation.namespace() == 11
+                    && relation.definition() == null
+                    && !OF_THE_CLUSTER.contains(relation.name())) {
                 assertThatCode(() -> rows(relation.name(), Map.of(), names.toArray(String[]::new)))
                         .as(relation.name())
                         .doesNotThrowAnyException();

@@ -155,17 +155,17 @@ public final class RegTypeNames implements ObjectNames {
             var element = catalog.type(type.element());
             return element == null ? type.name() : type(element) + "[]";
         }
+        var plain = TypeNames.format(type);
+        var name = catalog.quotesAll() ? TypeNames.quoteAll(type, plain) : plain;
         for (int path : searchPath) {
             if (path == type.namespace()) {
-                return TypeNames.format(type);
+                return name;
             }
             if (catalog.type(path, type.name()) != null) {
                 break;
             }
         }
-        return type.namespace() == PG_CATALOG
-                ? TypeNames.format(type)
-                : prefix(type.namespace()) + TypeNames.format(type);
+        return type.namespace() == PG_CATALOG ? name : prefix(type.namespace()) + name;
     }
 
     private @Nullable String function(int oid, boolean isNameOnly) {

@@ -38,10 +38,10 @@ public final class TypeNames {
         return name == null ? IdentifierQuoting.quote(type.name()) : name;
     }
 
-    /// Returns a built-in type's formatted name as `quote_all_identifiers` has it. The names that
-    /// SQL's grammar has are no identifiers, and stay as they are.
+    /// Returns a type's formatted name as `quote_all_identifiers` has it. The names that SQL's
+    /// grammar has are no identifiers, and stay as they are.
     public static String quoteAll(PgType type, String formatted) {
-        var named = type.isArray() ? Types.get(type.element()) : type;
+        var named = type.codec() instanceof ArrayCodec(var element) ? element : type;
         return SQL_NAMES.containsKey(named.oid()) || !formatted.startsWith(named.name())
                 ? formatted
                 : IdentifierQuoting.quoteAlways(named.name())

@@ -10,6 +10,7 @@ import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.ddl.TableRebuild;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.service.Progress;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,11 +64,17 @@ public final class Reindex {
         }
         if (table.columns().stream().anyMatch(Column::wastesSpace) && ddl.isUnused(table)) {
             var before = table;
-
-            ddl.identity()
-                    .runRestricted(
-                            before.owner(),
-                            () -> new TableRebuild(ddl).clearDroppedColumns(before));
+            var progress = ddl.context.env().session().progress();
+            var command = clustered == null ? "VACUUM FULL" : "CLUSTER";
+            progress.begin(new Progress.Task(command, oid, 0, "seq scanning heap"));
+            try {
+                ddl.identity()
+                        .runRestricted(
+                                before.owner(),
+                                () -> new TableRebuild(ddl).clearDroppedColumns(before));
+            } finally {
+                progress.end();
+            }
             return;
         }
         run(

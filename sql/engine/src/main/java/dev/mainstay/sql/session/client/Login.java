@@ -1,5 +1,6 @@
 package dev.mainstay.sql.session.client;
 
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /// The user and the endpoints of a session's connection.
@@ -7,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 /// @param role the oid of the user's role; 0 to look it up by name
 /// @param address null for an in-process session, like `serverAddress`
 /// @param systemUser the value of SYSTEM_USER
+/// @param tls null unless the client's connection is encrypted
 public record Login(
         String user,
         int role,
@@ -16,7 +18,8 @@ public record Login(
         int port,
         @Nullable String serverAddress,
         int serverPort,
-        @Nullable String systemUser) {
+        @Nullable String systemUser,
+        @Nullable SSLSession tls) {
 
     /// Creates a login that no method of `pg_hba.conf` has authenticated.
     public Login(
@@ -28,7 +31,17 @@ public record Login(
             int port,
             @Nullable String serverAddress,
             int serverPort) {
-        this(user, role, isSuperuser, database, address, port, serverAddress, serverPort, null);
+        this(
+                user,
+                role,
+                isSuperuser,
+                database,
+                address,
+                port,
+                serverAddress,
+                serverPort,
+                null,
+                null);
     }
 
     /// Creates the login of an in-process session.

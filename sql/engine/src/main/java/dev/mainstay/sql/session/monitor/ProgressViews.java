@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Builds `ha.progress`, and `pg_stat_progress_create_index` and `pg_stat_progress_copy` from this
-/// node's sessions. The store has no blocks, so the columns `blocks_*` count rows as `tuples_*` do.
+/// Builds `ha.progress`, and the views `pg_stat_progress_*` from this node's sessions. The store
+/// has no blocks, so the columns `blocks_*` count rows as `tuples_*` do.
 final class ProgressViews {
 
     private final SessionContext context;
@@ -21,25 +21,39 @@ final class ProgressViews {
         this.context = context;
     }
 
-    List<Map<String, @Nullable Object>> rows(boolean isOfCopy) {
+    List<Map<String, @Nullable Object>> rows(String view) {
         var rows = new ArrayList<Map<String, @Nullable Object>>();
         for (var session : context.node.open()) {
             var task = session.context().progress.task();
-            if (task == null || task.name().startsWith("COPY") != isOfCopy) {
+            if (task == null || !viewOf(task).equals(view)) {
                 continue;
             }
             var row = new HashMap<String, @Nullable Object>();
             row.put("pid", session.processId());
             row.put("datid", Integer.toUnsignedLong(session.databaseOid()));
             row.put("datname", session.activity.now().database());
-            if (maySee(session.activity.now().role())) {
+            if (SessionViews.maySee(context, session.activity.now().role())) {
                 row.put("relid", Integer.toUnsignedLong(task.table()));
                 row.put("command", task.name());
-                row.putAll(isOfCopy ? ofCopy(session.context().progress) : ofIndex(session, task));
+                row.putAll(
+                        switch (view) {
+                            case "pg_stat_progress_copy" -> ofCopy(session.context().progress);
+                            case "pg_stat_progress_create_index" -> ofIndex(session, task);
+                            default -> Map.of("phase", task.phase());
+                        });
             }
             rows.add(row);
         }
         return rows;
+    }
+
+    private static String viewOf(Progress.Task task) {
+        return switch (task.name()) {
+            case "ANALYZE" -> "pg_stat_progress_analyze";
+            case "CLUSTER", "VACUUM FULL" -> "pg_stat_progress_cluster";
+            case "COPY FROM", "COPY TO" -> "pg_stat_progress_copy";
+            default -> "pg_stat_progress_create_index";
+        };
     }
 
     /// Returns this node's rows of `ha.progress`.
@@ -60,6 +74,8 @@ final class ProgressViews {
             row.put("query", activity.query());
             if (task.name().startsWith("COPY")) {
                 row.put("tuples_done", ofCopy(progress).get("tuples_processed"));
+            } else if (!viewOf(task).equals("pg_stat_progress_create_index")) {
+                row.put("phase", task.phase());
             } else {
                 long done = progress.count(Progress.Counter.TUPLES_DONE);
                 row.put("phase", task.phase());
@@ -76,16 +92,11 @@ final class ProgressViews {
     /// Hides what the current user may not see in rows of `ha.progress`.
     List<Map<String, @Nullable Object>> visible(List<Map<String, @Nullable Object>> rows) {
         for (var row : rows) {
-            if (row.get("role") instanceof Integer role && !maySee(role)) {
+            if (row.get("role") instanceof Integer role && !SessionViews.maySee(context, role)) {
                 row.keySet().retainAll(Set.of("member", "pid", "datname"));
             }
         }
         return rows;
-    }
-
-    private boolean maySee(int role) {
-        return context.identity.isMemberOf(SessionViews.READ_ALL_STATS)
-                || context.identity.isMemberOf(role);
     }
 
     private static Map<String, Object> ofCopy(Progress progress) {
@@ -120,8 +131,6 @@ final class ProgressViews {
         row.put("blocks_done", done);
         row.put("tuples_total", total);
         row.put("tuples_done", done);
-        row.put("partitions_total", 0L);
-        row.put("partitions_done", 0L);
         return row;
     }
 }

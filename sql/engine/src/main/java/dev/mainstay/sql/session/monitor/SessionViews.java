@@ -74,8 +74,11 @@ public final class SessionViews implements ServerRows {
             case "ha.locks" -> fromAllMembers(SessionReport.LOCKS);
             case "ha.pg_stat_statements" -> visible(context.node.statements.rows());
             case "ha.stat_statements" -> visible(fromAllMembers(SessionReport.STATEMENTS));
-            case "pg_stat_progress_copy" -> new ProgressViews(context).rows(true);
-            case "pg_stat_progress_create_index" -> new ProgressViews(context).rows(false);
+            case "pg_stat_progress_analyze",
+                    "pg_stat_progress_cluster",
+                    "pg_stat_progress_copy",
+                    "pg_stat_progress_create_index" ->
+                    new ProgressViews(context).rows(relation);
             case "pg_stat_ssl" -> encryption();
             case "pg_stat_archiver" -> List.of(archiver());
             case "pg_stat_bgwriter" -> List.of(Map.of(RESET, started()));
@@ -319,10 +322,19 @@ public final class SessionViews implements ServerRows {
 
     private List<Map<String, @Nullable Object>> encryption() {
         var rows = new ArrayList<Map<String, @Nullable Object>>();
-        for (var session : context.node.all()) {
-            rows.add(Map.of("pid", session.processId(), "ssl", false));
+        for (var session : context.node.open()) {
+            if (session.context().client.isListed()
+                    && !context.node.subscriptions.containsKey(session.processId())
+                    && maySee(context, session.activity.now().role())) {
+                rows.add(EncryptionView.row(session.context()));
+            }
         }
         return rows;
+    }
+
+    /// Returns whether the current user may see what the sessions of a role do.
+    static boolean maySee(SessionContext context, int role) {
+        return context.identity.isMemberOf(READ_ALL_STATS) || context.identity.isMemberOf(role);
     }
 
     @Override

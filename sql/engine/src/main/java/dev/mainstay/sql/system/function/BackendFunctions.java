@@ -144,8 +144,11 @@ final class BackendFunctions {
             row.put("sslversion", tls.get("version"));
             row.put("sslcipher", tls.get("cipher"));
             row.put("sslbits", tls.get("bits"));
-            row.put("gss_auth", false);
-            row.put("gss_enc", false);
+            row.put("ssl_client_dn", tls.get("client_dn"));
+            row.put("ssl_client_serial", tls.get("client_serial"));
+            row.put("ssl_issuer_dn", tls.get("issuer_dn"));
+            row.put("gss_auth", tls.isEmpty() ? null : (Object) false);
+            row.put("gss_enc", tls.isEmpty() ? null : (Object) false);
         }
         return found;
     }
@@ -155,7 +158,9 @@ final class BackendFunctions {
         return switch (StrictArguments.text(command).toUpperCase(Locale.ROOT)) {
             case "COPY" -> numbered(call, "pg_stat_progress_copy", OF_COPY);
             case "CREATE INDEX" -> numbered(call, "pg_stat_progress_create_index", OF_INDEX);
-            case "ANALYZE", "BASEBACKUP", "CLUSTER", "VACUUM" -> List.of();
+            case "ANALYZE" -> ViewFunctions.read(call, "pg_stat_progress_analyze");
+            case "CLUSTER" -> ViewFunctions.read(call, "pg_stat_progress_cluster");
+            case "BASEBACKUP", "VACUUM" -> List.of();
             default ->
                     throw SqlErrors.invalidParameter("invalid command name: \"" + command + "\"");
         };

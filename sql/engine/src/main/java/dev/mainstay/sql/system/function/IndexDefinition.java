@@ -105,8 +105,8 @@ record IndexDefinition(
     private String operatorClass(OperatorClass known) {
         int namespace = known.namespace(catalog);
         return ExtensionMembers.isOnPath(known.oid(), catalog)
-                ? known.name()
-                : VisibleNames.schema(catalog, namespace) + "." + known.name();
+                ? catalog.quote(known.name())
+                : VisibleNames.schema(catalog, namespace) + "." + catalog.quote(known.name());
     }
 
     private String attributes(int position) {

@@ -105,13 +105,18 @@ final class StatisticsFunctions {
                             "pg_stat_get_" + name + "_count",
                             (call, oid) -> activity(call).times(ResultValues.oid(oid), event));
         }
-        // The store has no heap pages, so none of this ever happens.
+        // The store has no heap pages, so no update is HOT.
+        builtins.one("pg_stat_get_tuples_hot_updated", (_, _) -> 0L)
+                .one("pg_stat_get_xact_tuples_hot_updated", (_, _) -> 0L);
+        // The store does not count its old versions and its reads by table.
         for (var name :
-                List.of("dead_tuples", "tuples_hot_updated", "blocks_fetched", "blocks_hit")) {
-            builtins.one("pg_stat_get_" + name, (_, _) -> 0L);
-        }
-        for (var name : List.of("tuples_hot_updated", "blocks_fetched", "blocks_hit")) {
-            builtins.one("pg_stat_get_xact_" + name, (_, _) -> 0L);
+                List.of(
+                        "dead_tuples",
+                        "blocks_fetched",
+                        "blocks_hit",
+                        "xact_blocks_fetched",
+                        "xact_blocks_hit")) {
+            builtins.one("pg_stat_get_" + name, (_, _) -> null);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.execute.node;
 
+import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Shape18;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
@@ -7,14 +8,16 @@ import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.execute.StepStatistics;
 import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.plan.tree.Plan;
+import dev.mainstay.sql.type.NamedTypes;
+import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.PgType;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Scans a computed relation of `pg_catalog`.
@@ -88,15 +91,16 @@ final class SystemRows implements Rows {
     }
 
     private PgRecord whole(@Nullable Object[] row) {
-        var relation = execution.catalog().relation(scan.relation());
+        var relation = Objects.requireNonNull(execution.catalog().relation(scan.relation()));
         if (types == null) {
-            types = new ArrayList<>();
-            for (int i = 0; relation != null && i < relation.columns().size(); i++) {
-                types.add(execution.type(relation.column(i + 1).type()));
-            }
+            var columns = relation.columns();
+            types =
+                    NamedTypes.of(
+                            columns.stream().map(Column::name).toList(),
+                            columns.stream().map(column -> execution.type(column.type())).toList());
         }
-        return new PgRecord(
-                relation == null ? 0 : relation.rowType(), types, Arrays.copyOf(row, types.size()));
+        int type = relation.rowType() == 0 ? Oids.RECORD : relation.rowType();
+        return new PgRecord(type, types, Arrays.copyOf(row, types.size()));
     }
 
     @Override
