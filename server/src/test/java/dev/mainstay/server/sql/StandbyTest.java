@@ -601,7 +601,7 @@ class StandbyTest {
                 var other = Clients.connect(two)) {
             var senders =
                     "SELECT concat(count(application_name), count(replay_lsn)) FROM"
-                        + " pg_stat_replication";
+                            + " pg_stat_replication";
             Clients.answer(other, "CREATE ROLE plain; SET ROLE pg_monitor");
             assertThat(Clients.answer(other, senders)).isEqualTo("11");
             Clients.answer(other, "SET ROLE plain");

@@ -301,17 +301,6 @@ class DatabasesTest {
     }
 
     @Test
-    void aStoredSessionUser_isIgnored() {
-        ask(postgres, "create role ann login; create role bob");
-        ask(postgres, "alter database postgres set session_authorization = bob");
-        var ann = connect(server, "postgres", "ann");
-
-        ask(ann, "discard all");
-
-        assertThat(ask(ann, "select session_user")).isEqualTo("ann");
-    }
-
-    @Test
     void aSessionThatARenameHasMissed_isTerminated() {
         ask(postgres, "create database a");
         var missed = new TextClient();

@@ -105,6 +105,21 @@ class RefusedSettingsTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "transaction_read_only, on",
+        "transaction_isolation, serializable",
+        "session_authorization, postgres"
+    })
+    void aDefaultThatWouldBeIgnored_isRefused(String name, String value) {
+        for (var owner : List.of("role postgres", "database postgres")) {
+            assertThat(ask("alter %s set %s = '%s'".formatted(owner, name, value)))
+                    .startsWith("! 0A000");
+        }
+        assertThatThrownBy(() -> logIn(Map.of(name, value)))
+                .hasMessageContaining("cannot have a default");
+    }
+
     @Test
     void storedValuesThatAreRefusedNow_doNotApply_andCanBeReset() {
         var transaction = transactions.begin(Isolation.READ_COMMITTED, false, 0);
@@ -117,16 +132,20 @@ class RefusedSettingsTest {
                 new RoleSettings(
                         RoleSettings.SYSTEM, 0, Map.of("array_nulls", "off", "role", "nobody")));
         editor.put(new RoleSettings(0, 10, Map.of("standard_conforming_strings", "off")));
+        editor.put(new RoleSettings(0, 0, Map.of("session_authorization", "pg_monitor")));
         transactions.commit(transaction);
 
         logIn(Map.of());
-        assertThat(client.notices).singleElement().asString().contains("is not supported");
+        assertThat(client.notices).hasSize(2);
+        ask("discard all");
+        assertThat(ask("select session_user")).startsWith("postgres");
         assertThat(ask("show array_nulls; show standard_conforming_strings; show role"))
                 .isEqualTo("on\nSHOW\non\nSHOW\nnone\nSHOW\n");
         var files = "select name, applied, error is not null from pg_file_settings order by 1";
         assertThat(ask(files)).isEqualTo("array_nulls|f|t\nrole|f|t\nSELECT 2\n");
         ask("alter system reset array_nulls");
         ask("alter system reset role");
+        ask("alter role all reset session_authorization");
         ask("alter role postgres reset standard_conforming_strings");
         assertThat(ask(files + "; table pg_db_role_setting")).isEqualTo("SELECT 0\nSELECT 0\n");
     }

@@ -104,8 +104,9 @@ class SystemViewFactsTest {
                 """
                 select key from %s v, json_each_text(to_json(v)) where value is not null
                 group by key having bool_and(value = '0') and key !~ '^(client_port|.*pid)$'
-                """;
-        return run(query.formatted(view)).stream().map(column -> view + "." + column).toList();
+                """
+                        .formatted(view);
+        return run(query).stream().map(column -> view + "." + column).toList();
     }
 
     @Test

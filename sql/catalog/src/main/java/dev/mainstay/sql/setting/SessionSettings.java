@@ -363,6 +363,7 @@ public final class SessionSettings {
 
     /// Like [#setDefaultUnchecked], and records the default's [#source].
     public void setDefaultFrom(String source, String name, String value) {
+        SettingRules.checkTakesDefault(name);
         setDefaultUnchecked(name, value);
         sources.put(SettingList.key(name), source);
     }

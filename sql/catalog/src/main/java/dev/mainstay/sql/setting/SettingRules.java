@@ -98,6 +98,19 @@ public final class SettingRules {
                         .equals(SettingValueParser.read(setting, setting.name(), value));
     }
 
+    /// Throws 0A000 for a setting that every transaction or session begins anew, and that would
+    /// therefore ignore a default of the role, the database or the connection.
+    public static void checkTakesDefault(String name) {
+        var setting = SettingList.find(name);
+        if (setting != null && setting.isOfOneSession() && !setting.name().equals("role")) {
+            var refusal =
+                    SqlErrors.notSupported("parameter \"" + name + "\" cannot have a default");
+            throw setting.name().startsWith("transaction_")
+                    ? refusal.withHint("Set default_" + setting.name() + " instead.")
+                    : refusal;
+        }
+    }
+
     /// Throws if the user may not SET this setting.
     public static void checkSettable(String name, boolean isSuperuser) {
         var setting = SettingList.find(name);

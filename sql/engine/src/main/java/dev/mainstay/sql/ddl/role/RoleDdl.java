@@ -286,6 +286,9 @@ public final class RoleDdl {
         if (!isSuperuser || !(isReset || name.equalsIgnoreCase(AlterSystem.STANDBY_NAMES))) {
             SettingRules.checkSettable(name, isSuperuser);
         }
+        if (!isReset) {
+            SettingRules.checkTakesDefault(name);
+        }
     }
 
     public void set(int database, int role, VariableSetStmt set) {

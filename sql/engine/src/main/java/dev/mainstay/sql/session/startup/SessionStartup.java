@@ -124,10 +124,6 @@ public final class SessionStartup {
     /// A setting that has become invalid causes a warning and does not prevent the login.
     private void apply(Map<String, String> values, String source) {
         values.forEach((name, value) -> {
-            // As in PostgreSQL, the login overrides a stored session user.
-            if (name.equalsIgnoreCase("session_authorization")) {
-                return;
-            }
             try {
                 context.settings.setDefaultFrom(source, name, value);
             } catch (SqlException e) {
