@@ -73,8 +73,9 @@ final class Replication {
         out.accept("Subscribing. This waits for the transactions that are open on the source.");
         publications.publish(tables);
         dropSlot();
+        // A table's owner may be unable to write it, as under forced row level security.
         target.execute(
-                "CREATE SUBSCRIPTION %s CONNECTION %s PUBLICATION %s WITH (slot_name = %s, mirror)"
+                "CREATE SUBSCRIPTION %s CONNECTION %s PUBLICATION %s WITH (slot_name = %s, mirror, run_as_owner)"
                         .formatted(
                                 NAME,
                                 literal(source.address().withPassword()),

@@ -131,10 +131,11 @@ public final class SubscriptionDdl {
         }
     }
 
-    /// A statement that PostgreSQL 15 accepts gets that version's `run_as_owner`, and any other
-    /// gets the default of later versions.
+    /// At version 15, a statement that PostgreSQL 15 accepts gets that version's `run_as_owner`.
+    /// Any other gets the default of later versions.
     private Subscription.NewerOptions newerDefaults(SubscriptionOptions options) {
-        boolean isNewer = options.areNewer() || !ddl.permissions().isSuperuser();
+        boolean isNewer =
+                ddl.view().hasShape18() || options.areNewer() || !ddl.permissions().isSuperuser();
         return permissions.forOwner(
                 new Subscription.NewerOptions(false, false, false, isNewer, null), ddl.owner());
     }
