@@ -49,69 +49,6 @@ class MoveInTest {
             "SELECT slot_name FROM pg_replication_slots WHERE database = current_database()"
                     + " UNION ALL SELECT pubname FROM pg_publication WHERE pubname ~ 'move_in'";
 
-    private static final String OBSTACLES =
-            """
-            CREATE ROLE checked PASSWORD 'secret';
-            CREATE EXTENSION seg; CREATE EXTENSION pgcrypto;
-            CREATE TABLE parts (id int PRIMARY KEY, size seg);
-            CREATE TABLE cards (id int PRIMARY KEY,
-                hash bytea DEFAULT digest('', 'md5'),
-                pin bytea DEFAULT pgp_sym_encrypt('', ''));
-            CREATE FUNCTION plain() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN
-                new.body := to_ascii(new.body) || seg_size('1'); -- pg_ls_dir('.')
-                EXECUTE 'SELECT pg_read_file($1)' USING 'a'; RETURN new; END$$;
-            CREATE EXTENSION earthdistance CASCADE; CREATE EXTENSION tablefunc;
-            CREATE POLICY small ON cards USING (xml_is_well_formed_content(id::text));
-            CREATE VIEW of_parts AS TABLE parts;
-            CREATE TABLE docs (id int PRIMARY KEY, tags text[], shapes polygon[],
-                body text CHECK (xml_is_well_formed(body)));
-            CREATE INDEX by_tag ON docs USING gist (point(id, id));
-            CREATE TABLE keyless AS SELECT 1 AS n; DELETE FROM keyless;
-            CREATE UNLOGGED TABLE cache AS SELECT 1 AS n;
-            CREATE TYPE mood AS ENUM ('glad');
-            CREATE TABLE moods (m mood, a mood[]) PARTITION BY HASH ((a[1]));
-            CREATE TABLE by_mood PARTITION OF moods
-                FOR VALUES WITH (MODULUS 2, REMAINDER 0);
-            CREATE TABLE lists (LIKE moods) PARTITION BY HASH (a);
-            CREATE TABLE by_list PARTITION OF lists
-                FOR VALUES WITH (MODULUS 2, REMAINDER 0);
-            SELECT lo_create(0), pg_stat_force_next_flush()
-            """;
-
-    /// All of it is legal on the source, and none of it may harm the source or stop the copy.
-    private static final String AWKWARD_SCHEMA =
-            """
-            CREATE TABLE shop (id int PRIMARY KEY); INSERT INTO shop VALUES (1);
-            CREATE TABLE sale (id int PRIMARY KEY, shop int REFERENCES shop) PARTITION BY RANGE (id);
-            CREATE TABLE sale_1 PARTITION OF sale FOR VALUES FROM (0) TO (10);
-            CREATE TABLE sale_2 PARTITION OF sale DEFAULT; INSERT INTO sale VALUES (1, 1);
-            CREATE TABLE owner (id int PRIMARY KEY); CREATE DOMAIN small AS int;
-            CREATE FUNCTION is_fine(int) RETURNS bool IMMUTABLE RETURN true;
-            CREATE TABLE old_rows (id int PRIMARY KEY, n int, s small, a small[], owner int,
-                m int CHECK (is_fine(m)), CHECK (id > 0));
-            INSERT INTO old_rows VALUES (1, -1, 99, '{99}', 7, 1), (2, -1, 1, '{}', 7, -1);
-            ALTER TABLE old_rows ADD CHECK (n > 0) NOT VALID,
-                ADD FOREIGN KEY (owner) REFERENCES owner NOT VALID;
-            ALTER DOMAIN small ADD CHECK (VALUE < 9) NOT VALID;
-            CREATE OR REPLACE FUNCTION is_fine(int) RETURNS bool IMMUTABLE RETURN $1 > 0;
-            CREATE FUNCTION fold(text) RETURNS text IMMUTABLE RETURN lower($1);
-            CREATE FUNCTION key_of(text) RETURNS text IMMUTABLE LANGUAGE plpgsql
-                AS 'BEGIN RETURN fold($1); END';
-            CREATE TABLE named (name text PRIMARY KEY); CREATE INDEX ON named (key_of(name));
-            CREATE TABLE doubled (n int, twice int GENERATED ALWAYS AS (2 * n) STORED);
-            CREATE TABLE computed_key (n int, id int GENERATED ALWAYS AS (-n) STORED PRIMARY KEY);
-            CREATE TABLE shifted (id int PRIMARY KEY DEFERRABLE, v text);
-            CREATE TABLE documents (n int, j json);
-            ALTER TABLE doubled REPLICA IDENTITY FULL; ALTER TABLE shifted REPLICA IDENTITY FULL;
-            ALTER TABLE computed_key REPLICA IDENTITY FULL;
-            ALTER TABLE documents REPLICA IDENTITY FULL;
-            CREATE TABLE appended (n int NOT NULL); CREATE UNIQUE INDEX gone ON appended (n);
-            ALTER TABLE appended REPLICA IDENTITY USING INDEX gone; DROP INDEX gone;
-            INSERT INTO doubled VALUES (1); INSERT INTO computed_key VALUES (1), (2);
-            INSERT INTO shifted VALUES (1, 'a'), (2, 'b'), (3, 'c'); INSERT INTO named VALUES ('A');
-            INSERT INTO documents VALUES (1, '[1]'), (1, '[ 1]'); INSERT INTO appended VALUES (1)
-            """;
-
     @SuppressWarnings("NullAway.Init")
     private static PostgresServers postgres;
 
@@ -185,7 +122,7 @@ class MoveInTest {
 
     @Test
     void theCheck_namesEveryObstacle_andChangesNothing() throws Exception {
-        var move = new Move("obstacles", OBSTACLES);
+        var move = new Move("obstacles", MoveSchemas.OBSTACLES);
         var objects = "SELECT datname FROM pg_database UNION ALL SELECT rolname FROM pg_roles";
         var before = query(cluster.sqlPort(0), "postgres", objects);
 
@@ -244,18 +181,7 @@ class MoveInTest {
                 new Move(
                         "hashed",
                         "TEMPLATE template0 ENCODING WIN1252 LOCALE 'C'",
-                        """
-                        CREATE TABLE w ("A word" text, j jsonb, note text) PARTITION BY HASH ("A word");
-                        CREATE TABLE e (LIKE w) PARTITION BY HASH (left("A word", 1), (j ->> 0));
-                        CREATE TABLE w0 PARTITION OF w FOR VALUES WITH (MODULUS 2, REMAINDER 0);
-                        CREATE TABLE w1 PARTITION OF w FOR VALUES WITH (MODULUS 2, REMAINDER 1);
-                        CREATE TABLE e0 PARTITION OF e FOR VALUES WITH (MODULUS 1, REMAINDER 0)
-                            PARTITION BY LIST (note);
-                        CREATE TABLE e00 PARTITION OF e0 DEFAULT; CREATE TABLE odd (t text);
-                        INSERT INTO w SELECT g, NULL, 'é' FROM generate_series(1, 20) g;
-                        INSERT INTO w SELECT 'é' || g FROM generate_series(1, 20) g;
-                        INSERT INTO e VALUES ('aé', '["é"]'); INSERT INTO odd VALUES (chr(129))
-                        """);
+                        MoveSchemas.HASHED_TEXT);
 
         assertThat(move.fails("--check"))
                 .contains(
@@ -320,29 +246,7 @@ class MoveInTest {
 
     @Test
     void rolesSettingsSequencesAndViews_arrive_andLeftOutObjectsDoNot() throws Exception {
-        var move =
-                new Move(
-                        "whole",
-                        """
-                        CREATE ROLE readers; CREATE ROLE ann LOGIN PASSWORD 'x' IN ROLE readers;
-                        ALTER ROLE postgres PASSWORD 'not for the target';
-                        ALTER ROLE ann SET work_mem = '5MB'; ALTER DATABASE whole OWNER TO ann;
-                        ALTER DATABASE whole SET search_path = "A b", public;
-                        ALTER DATABASE whole SET TimeZone = 'Asia/Tokyo';
-                        ALTER DATABASE whole SET extra_float_digits = -3;
-                        ALTER DATABASE whole SET quote_all_identifiers = on;
-                        CREATE TABLE languages AS SELECT 'english'::regconfig;
-                        REVOKE TEMP ON DATABASE whole FROM PUBLIC; CREATE SCHEMA "A b";
-                        CREATE TABLE "A b"."it's" (id int GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
-                            at timestamptz DEFAULT now(), f float8 DEFAULT pi(), "ü" jsonb, b bytea,
-                            twice int GENERATED ALWAYS AS (id * 2) STORED);
-                        INSERT INTO "A b"."it's" ("ü", b) VALUES ('{"é": 1.50}', 'x'), (NULL, '');
-                        CREATE INDEX by_key ON "A b"."it's" USING gin ("ü");
-                        GRANT SELECT ON "A b"."it's" TO readers;
-                        CREATE MATERIALIZED VIEW total AS SELECT sum(twice) FROM "A b"."it's";
-                        CREATE SEQUENCE unused; SELECT setval('unused', 42, false);
-                        CREATE FUNCTION one() RETURNS int BEGIN ATOMIC SELECT 1; END;
-                        """);
+        var move = new Move("whole", MoveSchemas.WHOLE);
         move.onSource(
                 "CREATE UNLOGGED TABLE public.cache AS SELECT 1 AS n; CREATE INDEX ON cache (n)");
 
@@ -369,6 +273,132 @@ class MoveInTest {
                 .containsExactly("45");
         assertThat(move.onTarget("SELECT relname FROM pg_class WHERE relname ~ '^(cache|by_key)'"))
                 .isEmpty();
+    }
+
+    @Test
+    void rulesThatChangeDuringTheMove_holdOnTheTarget() throws Exception {
+        var move = new Move("ruled", MoveSchemas.RULES);
+        move.succeeds();
+        move.onSource(MoveSchemas.RULE_CHANGES);
+        assertThat(move.fails("--cut-over"))
+                .contains("public.pay: only the target has SELECT for r_admins");
+        move.onSource("GRANT SELECT ON pay TO r_admins");
+
+        assertThat(move.succeeds("--cut-over"))
+                .contains(
+                        "Now as on the source: ",
+                        "LOGIN of role r_former",
+                        "pg_hba.conf: not copied");
+
+        move.openSourceToRead();
+        for (var query :
+                List.of(
+                        """
+                        SELECT concat(rolname, rolsuper, rolcanlogin, rolinherit, rolbypassrls,
+                            rolconnlimit, rolpassword, rolvaliduntil < now())
+                        FROM pg_authid WHERE rolname ~ '^r_'
+                        """,
+                        """
+                        SELECT concat(roleid::regrole, member::regrole, admin_option)
+                        FROM pg_auth_members WHERE pg_get_userbyid(member) ~ '^r_'
+                        """,
+                        "SELECT unnest(datacl)::text FROM pg_database WHERE datname = 'ruled'",
+                        """
+                        SELECT setting FROM pg_db_role_setting, unnest(setconfig) setting
+                        WHERE setting ~ '^(app\\.[xy]|search_path=a)'
+                        """)) {
+            assertThat(move.onTarget(query))
+                    .as(query)
+                    .containsExactlyInAnyOrderElementsOf(move.onSource(query));
+        }
+    }
+
+    @Test
+    void aRoleThatTheTargetHasOtherwise_andARuleThatItRefuses_stopTheMove() throws Exception {
+        var move =
+                new Move(
+                        "contested",
+                        """
+                        CREATE ROLE c_group; CREATE ROLE c_both; CREATE TABLE t (n int PRIMARY KEY);
+                        ALTER ROLE c_both SET app.tenant = 7;
+                        SET password_encryption = md5; CREATE ROLE c_md5 LOGIN PASSWORD 'old'
+                        """);
+        query(
+                cluster.sqlPort(0),
+                "postgres",
+                "CREATE ROLE c_group; CREATE ROLE c_both LOGIN IN ROLE c_group");
+        try {
+            assertThat(move.fails("--check"))
+                    .contains(
+                            "error: LOGIN of role c_both: is only on the target",
+                            "error: membership of c_both in c_group: is only on the target",
+                            "error: password of role c_md5: cannot be carried over: MD5");
+
+            move.succeeds(
+                    "--cut-over",
+                    "--leave-out",
+                    "role c_both",
+                    "--leave-out",
+                    "password of role c_md5");
+
+            try (var session = connect(nodes(), "contested", "&user=c_both")) {
+                assertThat(query(session, "SHOW app.tenant")).containsExactly("7");
+            }
+        } finally {
+            // The other tests move all roles of the source too.
+            for (int port : List.of(postgres.port(0), cluster.sqlPort(0))) {
+                query(port, "postgres", "DROP ROLE IF EXISTS c_both, c_group, c_md5");
+            }
+        }
+    }
+
+    @Test
+    void theSettingsOfTheSourcesServer_becomeThoseOfTheDatabase() throws Exception {
+        var move =
+                new Move(
+                        "configured",
+                        """
+                        CREATE MATERIALIZED VIEW noon AS SELECT timestamptz '2030-02-01 12:00Z'::text;
+                        ALTER ROLE postgres IN DATABASE configured SET DateStyle = 'ISO, YMD';
+                        CREATE ROLE s_user LOGIN
+                        """);
+        try {
+            alterSystem("SET TimeZone = 'Europe/Berlin'", "SET DateStyle = 'German'");
+            move.succeeds();
+            alterSystem(
+                    "SET default_transaction_isolation = serializable",
+                    "SET search_path = a, \"B\"",
+                    "SET idle_in_transaction_session_timeout = '1h'",
+                    "SET work_mem = '5MB'");
+
+            assertThat(move.succeeds("--cut-over")).containsPattern("not copied: .*work_mem");
+        } finally {
+            alterSystem("RESET ALL");
+        }
+
+        var question =
+                """
+                SELECT concat_ws('|', timestamptz '2030-02-01 12:00Z', date '03/04/2030', (TABLE public.noon),
+                    current_setting('transaction_isolation'), current_setting('search_path'),
+                    current_setting('idle_in_transaction_session_timeout'))
+                """;
+        move.onTarget("GRANT SELECT ON public.noon TO s_user");
+        var target = "postgresql://s_user@" + nodes() + "/configured";
+        assertThat(ExternalCommand.run(List.of("psql", "-XAtc", question, target), PATIENCE).out())
+                .isEqualTo(
+                        "01.02.2030 13:00:00 CET|03.04.2030|01.02.2030 13:00:00 CET|serializable|a,"
+                                + " \"B\"|1h\n");
+    }
+
+    /// Uses psql, because the driver leaves a session whose date style changes.
+    private static void alterSystem(String... changes) throws IOException {
+        var source = "postgresql://postgres@127.0.0.1:" + postgres.port(0) + "/postgres";
+        var line = new ArrayList<>(List.of("psql", "-X", "-v", "ON_ERROR_STOP=1", source));
+        for (var change : changes) {
+            line.addAll(List.of("-c", "ALTER SYSTEM " + change));
+        }
+        line.addAll(List.of("-c", "SELECT pg_reload_conf()"));
+        assertThat(ExternalCommand.run(line, PATIENCE).exit()).isZero();
     }
 
     @Test
@@ -570,12 +600,17 @@ class MoveInTest {
 
             assertThatThrownBy(() -> query(clerk, "SELECT 1")).isInstanceOf(SQLException.class);
         }
+        // The other tests' roles may have arrived without their passwords, and must agree.
+        var passwords =
+                "SELECT format('ALTER ROLE %I PASSWORD %L;', rolname, rolpassword) FROM pg_authid"
+                        + " WHERE oid >= 16384";
+        move.onTarget(String.join("", query(postgres.port(0), "postgres", passwords)));
     }
 
     @Test
     void rowsThatBreakTheirConstraints_andUnusualIdentities_move_whileTheSourceTakesUpdates()
             throws Exception {
-        var move = new Move("awkward", AWKWARD_SCHEMA);
+        var move = new Move("awkward", MoveSchemas.AWKWARD_SCHEMA);
         move.succeeds();
 
         move.onSource(

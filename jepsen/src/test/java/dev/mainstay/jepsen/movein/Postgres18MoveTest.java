@@ -140,7 +140,7 @@ class Postgres18MoveTest {
 
         assertThat(moveIn(DATABASE, "--cut-over"))
                 .contains("All checksums agree")
-                .doesNotContain("not copied");
+                .doesNotContain("left out");
 
         assertThat(writer.get().getSQLState()).matches("57P01|25006|08...");
         sql(

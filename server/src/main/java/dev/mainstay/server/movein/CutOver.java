@@ -20,6 +20,18 @@ final class CutOver {
     private static final String NOT_BEGUN =
             "the cut-over was not made. Remove the cause; or add --abort, and begin again:";
 
+    /// Gives the rest of a transaction the settings of the database, on which the rows of a view
+    /// may depend. The others of [SqlConnection] stay, since they only keep our session working.
+    private static final String DATABASE_SETTINGS =
+            """
+            SET LOCAL search_path TO DEFAULT;
+            SELECT set_config(split_part(setting, '=', 1), substr(setting, strpos(setting, '=') + 1), true)
+            FROM pg_db_role_setting JOIN pg_database d ON d.oid = setdatabase, unnest(setconfig) setting
+            WHERE datname = current_database() AND setrole = 0
+                AND setting ~* '^(timezone|[a-z]+style=|lc_|extra_float|bytea_|xml|default_text|[^=]*\\.)'
+                AND setting !~ '^ha\\.';
+            """;
+
     private final SqlConnection source;
     private final SqlConnection target;
     private final Replication replication;
@@ -45,9 +57,10 @@ final class CutOver {
         var tables = SourceTable.all(source, options.leftOut());
         checkPublished(tables);
         var schema = options.withoutLeftOut(SchemaDump.read(source));
-        if (!SchemaDump.digest(schema).equals(state.schemaDigest())) {
-            throw schemaChanged();
-        }
+        checkSchema(schema, state);
+        var omissions = new Findings();
+        RuleCopy.update(source, target, options.leftOut(), out).reportOmissions(omissions);
+        omissions.print(out);
         checkRows(tables);
         compareBeforePause(tables);
         refreshViews(schema);
@@ -59,6 +72,7 @@ final class CutOver {
         WritePause.awaitObstacles(source, options.pauseMax());
         checkUnchanged(tables, version);
         MoveLock.take(target);
+        var rules = RuleCopy.update(source, target, options.leftOut(), out);
         try (var pause = new WritePause(source, out);
                 var snapshot = new SqlConnection(target.address())) {
             snapshot.execute("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
@@ -71,6 +85,9 @@ final class CutOver {
             var deadline = Deadline.in(options.pauseMax());
             pause.begin(deadline);
             drain(tables, version, deadline);
+            if (!rules.isCurrent()) {
+                throw changedMeanwhile("roles or settings have");
+            }
             sequences.run();
             snapshot.execute("SELECT count(*) FROM pg_database");
             pause.makePermanent();
@@ -99,11 +116,15 @@ final class CutOver {
 
     private void checkUnchanged(List<SourceTable> tables, String version) {
         if (!SchemaVersion.of(source).equals(version)) {
-            throw new MoveInFailure(
-                    "the source's schema has changed during the cut-over, which was not made: run"
-                            + " the command again");
+            throw changedMeanwhile("schema has");
         }
         checkRows(tables);
+    }
+
+    private static MoveInFailure changedMeanwhile(String what) {
+        return new MoveInFailure(
+                "the source's %s changed during the cut-over, which was not made: run the command again"
+                        .formatted(what));
     }
 
     /// Finds the tables that were created during the move. One that was dropped and created again
@@ -131,12 +152,16 @@ final class CutOver {
         findings.requireNoErrors(NOT_BEGUN);
     }
 
-    private static MoveInFailure schemaChanged() {
-        return new MoveInFailure(
-                NOT_BEGUN
-                        + "\n"
-                        + "the source's schema, or --leave-out, has changed since the move"
-                        + " began");
+    private void checkSchema(List<SchemaStep> schema, MoveState state) {
+        var findings = new Findings(options.leftOut());
+        if (!SchemaDump.digest(schema).equals(state.schemaDigest())) {
+            findings.error(
+                    "schema", "the source's, or --leave-out, has changed since the move began");
+        }
+        target.execute("BEGIN");
+        PrivilegeComparison.run(source, target, findings);
+        target.execute("ROLLBACK");
+        findings.requireNoErrors(NOT_BEGUN);
     }
 
     /// Refreshes the materialized views that have rows on the source, each after those it reads.
@@ -153,9 +178,7 @@ final class CutOver {
                         && target.isTrue(
                                 "SELECT to_regclass(" + literal(view.get(1)) + ") IS NOT NULL")) {
                     out.accept("Refreshing " + step + ".");
-                    target.execute(
-                            "SET LOCAL search_path TO DEFAULT; REFRESH MATERIALIZED VIEW "
-                                    + view.get(1));
+                    target.execute(DATABASE_SETTINGS + "REFRESH MATERIALIZED VIEW " + view.get(1));
                 }
             }
         }

@@ -38,7 +38,7 @@ final class ExtensionSteps {
                     "SET LOCAL session_replication_role = replica; DELETE FROM ONLY "
                             + table.get(1)
                             + "; SET LOCAL session_replication_role = DEFAULT";
-            steps.add(end++, new SchemaStep("TABLE", table.get(0), sql, false));
+            steps.add(end++, new SchemaStep("TABLE", table.get(0), sql));
         }
         return steps;
     }
@@ -53,6 +53,6 @@ final class ExtensionSteps {
             return step;
         }
         var sql = step.sql().substring(0, end) + " VERSION " + literal(versions.getFirst()) + ";";
-        return new SchemaStep(step.kind(), step.name(), sql, step.isOptional());
+        return new SchemaStep(step.kind(), step.name(), sql);
     }
 }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /// What the checks have to say about the source's objects and settings.
@@ -20,6 +21,27 @@ final class Findings {
 
     private final List<Finding> all = new ArrayList<>();
 
+    private final Set<String> leftOut;
+
+    Findings() {
+        this(Set.of());
+    }
+
+    /// @param leftOut the names of the differences that the operator accepts
+    Findings(Set<String> leftOut) {
+        this.leftOut = leftOut;
+    }
+
+    /// Reports that the target would not keep a rule of the source. That is an error, unless the
+    /// operator has left the rule out.
+    void difference(String name, String text) {
+        if (leftOut.contains(name)) {
+            note(name, "left out");
+        } else {
+            error(name, text + ". To move without it, add --leave-out '" + name + "'");
+        }
+    }
+
     void error(String object, String text) {
         all.add(new Finding(Severity.ERROR, object, text));
     }
@@ -30,6 +52,10 @@ final class Findings {
 
     void note(String object, String text) {
         all.add(new Finding(Severity.NOTE, object, text));
+    }
+
+    boolean mentions(String object) {
+        return all.stream().anyMatch(finding -> finding.object.equals(object));
     }
 
     long errors() {

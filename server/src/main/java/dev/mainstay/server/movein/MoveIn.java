@@ -4,7 +4,6 @@ import static dev.mainstay.server.movein.SqlConnection.identifier;
 import static dev.mainstay.server.movein.SqlConnection.literal;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
@@ -89,14 +88,16 @@ public final class MoveIn implements AutoCloseable {
         replication.awaitCopy();
         out.accept(
                 "The target has caught up, in " + Replication.seconds(replication.catchUp()) + ".");
-        if (!isCutOverWanted.getAsBoolean()) {
+        boolean isCutOver = isCutOverWanted.getAsBoolean();
+        // The sessions may have been idle for days at the prompt.
+        reconnect();
+        if (!isCutOver) {
+            var _ = RuleCopy.update(source, target, options.leftOut(), out);
             out.accept(
                     "The target keeps following. Run the command again with --cut-over or"
                             + " --abort.");
             return;
         }
-        // The sessions may have been idle for days at the prompt.
-        reconnect();
         var differing = new CutOver(source, target, replication, options, out).run(state);
         cleanUp(replication);
         if (!differing.isEmpty()) {
@@ -251,7 +252,7 @@ public final class MoveIn implements AutoCloseable {
     }
 
     private void findObstacles() {
-        var findings = new Findings();
+        var findings = new Findings(options.leftOut());
         if (!cluster.isTrue(
                 "SELECT min(cluster_format) >= " + OLDEST_FORMAT + " FROM ha.upgrade_status")) {
             findings.error("target", "must first finish its upgrade to this version");
@@ -261,8 +262,9 @@ public final class MoveIn implements AutoCloseable {
                     "source", "has the publications of another move: add --abort to drop them");
         }
         new SourceChecks(source, findings).checkAll(SourceTable.all(source, options.leftOut()));
+        var schema = SchemaDump.read(source);
         if (!hasDatabase()) {
-            tryInScratchDatabase(findings);
+            tryInScratchDatabase(schema, findings);
         } else if (target.isTrue(
                 "SELECT count(*) > 0 " + SourceTable.FROM_RELATIONS + " AND relkind <> 'i'")) {
             // After a finished move these tables are the application's only current data.
@@ -272,22 +274,27 @@ public final class MoveIn implements AutoCloseable {
                                     + " with --to"
                             : "has tables: drop it if nothing uses it, or name another with --to";
             findings.error(target.address().toString(), advice);
-            tryInScratchDatabase(findings);
+            tryInScratchDatabase(schema, findings);
         } else {
-            load(target, SchemaDump.read(source), findings);
+            load(target, schema, findings);
             target.execute("ROLLBACK");
+        }
+        for (var name : options.leftOut()) {
+            if (!findings.mentions(name)
+                    && schema.stream().noneMatch(step -> step.name().equals(name))) {
+                findings.error("--leave-out " + name, "the source has no such object or rule");
+            }
         }
         findings.print(out);
         if (findings.errors() > 0) {
             throw new MoveInFailure(
                     "the move cannot begin, and nothing was changed. Mend each error, or name its"
-                            + " object with --leave-out");
+                            + " object or rule with --leave-out");
         }
         out.accept("Nothing stands in the way of the move.");
     }
 
-    private void tryInScratchDatabase(Findings findings) {
-        var schema = SchemaDump.read(source);
+    private void tryInScratchDatabase(List<SchemaStep> schema, Findings findings) {
         var name = "move_in_check_" + UUID.randomUUID().toString().substring(0, 8);
         createDatabase(name);
         try (var scratch = new SqlConnection(target.address().inDatabase(name))) {
@@ -302,18 +309,19 @@ public final class MoveIn implements AutoCloseable {
         cluster.execute("CREATE DATABASE " + identifier(name) + " TEMPLATE template0" + locale);
     }
 
-    /// Creates the roles and the schema in a transaction that the caller must end.
+    /// Creates the rules and the schema in a transaction that the caller must end.
     private void load(SqlConnection into, List<SchemaStep> schema, Findings findings) {
         SourceLocale.of(source).checkTarget(source, into, findings);
-        var steps = new ArrayList<>(RoleSteps.read(source, into, findings));
-        steps.addAll(schema);
-        for (var name : options.leftOut()) {
-            if (schema.stream().noneMatch(step -> step.name().equals(name))) {
-                findings.error("--leave-out " + name, "the source's schema has no such object");
-            }
-        }
+        var rules = new RuleCopy(source, into, options.leftOut());
         into.execute("BEGIN");
-        new SchemaLoad(into, findings).run(steps, options.leftOut());
+        VersionSettings.apply(source.majorVersion(), into);
+        rules.apply();
+        new SchemaLoad(into, findings).run(schema, options.leftOut());
+        // A setting may name an object of the schema.
+        rules.apply();
+        rules.reportDifferences(findings);
+        rules.reportOmissions(findings);
+        PrivilegeComparison.run(source, into, findings);
     }
 
     private MoveState copySchema() {
@@ -321,7 +329,7 @@ public final class MoveIn implements AutoCloseable {
         if (!hasDatabase()) {
             createDatabase(target.address().database());
         }
-        var findings = new Findings();
+        var findings = new Findings(options.leftOut());
         load(target, schema, findings);
         findings.requireNoErrors("the source has changed since the check:");
         var state =

@@ -3,6 +3,8 @@ package dev.mainstay.server.movein;
 import static dev.mainstay.server.movein.SqlConnection.identifier;
 import static dev.mainstay.server.movein.SqlConnection.literal;
 
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// How far a move has come. It is a setting of the target database, so it commits together with the
@@ -12,7 +14,14 @@ import org.jspecify.annotations.Nullable;
 /// @param source names the source's cluster and database, at whichever address
 /// @param schemaDigest of the schema that was copied
 record MoveState(boolean isSwitched, String source, String schemaDigest) {
-    private static final String SETTING = "move_in.state";
+    static final String PREFIX = "move_in.";
+
+    /// The settings in which [RuleCopy] keeps the oids of roles.
+    static final String CREATED_ROLES = PREFIX + "created_roles";
+
+    static final String SHARED_ROLES = PREFIX + "shared_roles";
+
+    private static final String SETTING = PREFIX + "state";
     private static final String SWITCHED = "switched";
 
     /// @param source a session in any database of the source's server
@@ -38,24 +47,21 @@ record MoveState(boolean isSwitched, String source, String schemaDigest) {
     /// Stores the state. Until the switch, new sessions of the target are read-only.
     void write(SqlConnection target) {
         var text = String.join(" ", isSwitched ? SWITCHED : "copying", source, schemaDigest);
-        store(target, literal(text), isSwitched ? "DEFAULT" : "on");
+        target.execute(
+                "ALTER DATABASE %1$s SET %2$s TO %3$s; ALTER DATABASE %1$s SET %4$s TO %5$s"
+                        .formatted(
+                                identifier(target.address().database()),
+                                SETTING,
+                                literal(text),
+                                SourceAccess.READ_ONLY,
+                                isSwitched ? "DEFAULT" : "on"));
     }
 
     static void remove(SqlConnection target) {
-        store(target, "DEFAULT", "DEFAULT");
-    }
-
-    private static void store(SqlConnection target, String state, String readOnly) {
-        var alter = "ALTER DATABASE " + identifier(target.address().database()) + " SET ";
+        var reset = "ALTER DATABASE " + identifier(target.address().database()) + " RESET ";
         target.execute(
-                alter
-                        + SETTING
-                        + " TO "
-                        + state
-                        + "; "
-                        + alter
-                        + SourceAccess.READ_ONLY
-                        + " TO "
-                        + readOnly);
+                Stream.of(SETTING, CREATED_ROLES, SHARED_ROLES, SourceAccess.READ_ONLY)
+                        .map(name -> reset + name)
+                        .collect(Collectors.joining("; ")));
     }
 }

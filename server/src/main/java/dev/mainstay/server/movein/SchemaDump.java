@@ -5,15 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.mainstay.support.Deadline;
 import dev.mainstay.support.MessageDigests;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
@@ -25,8 +20,6 @@ final class SchemaDump {
             Pattern.compile(
                     "(?md)^-- Name: (?<name>.*); Type: (?<kind>[A-Z ]+); Schema: (?<schema>.*);"
                             + " Owner: .*|^\\\\.*|--.*|(?<quote>['\"]|(?<![\\w$])\\$\\w*\\$)");
-
-    private static final Pattern VERSION = Pattern.compile("\\(PostgreSQL\\) (\\d+)");
 
     /// While pg_dump waits for a table, it holds its locks on the others. These would stall the
     /// application's TRUNCATE or DDL, and everybody who queues behind it. So pg_dump soon gives up,
@@ -40,21 +33,16 @@ final class SchemaDump {
 
     /// Returns the objects in an order in which they can be created, without those of the move.
     static List<SchemaStep> read(SqlConnection source) {
-        int major = source.majorVersion();
-        var command =
-                new ProcessBuilder(
-                        program(major),
+        var options =
+                List.of(
                         "--schema-only",
                         "--encoding=UTF8",
                         "--no-tablespaces",
                         "--no-subscriptions",
-                        "--lock-wait-timeout=" + LOCK_WAIT.toMillis(),
-                        "--no-password",
-                        "--dbname=" + source.address().withoutPassword());
-        var environment = command.environment();
-        environment.keySet().removeIf(name -> name.startsWith("PG"));
-        environment.put("PGOPTIONS", "-c standard_conforming_strings=on");
-        source.address().password().ifPresent(password -> environment.put("PGPASSWORD", password));
+                        "--lock-wait-timeout=" + LOCK_WAIT.toMillis());
+        var command =
+                ClientProgram.command("pg_dump", source.majorVersion(), source.address(), options);
+        command.environment().put("PGOPTIONS", "-c standard_conforming_strings=on");
         var steps = split(dump(command)).stream().filter(step -> !Publications.owns(step)).toList();
         return ExtensionSteps.complete(source, steps);
     }
@@ -63,7 +51,7 @@ final class SchemaDump {
         var deadline = Deadline.in(LOCKED_MAX);
         while (true) {
             try {
-                return run(command);
+                return ClientProgram.run(command);
             } catch (IOException e) {
                 var message = String.valueOf(e.getMessage());
                 // The server may translate its reason, so only a failed statement can be told.
@@ -76,50 +64,6 @@ final class SchemaDump {
                                     + " later");
                 }
             }
-        }
-    }
-
-    /// Finds a pg_dump that can read the source. Debian and Red Hat keep one for each version.
-    private static String program(int major) {
-        for (var folder : List.of("/usr/lib/postgresql/%d/bin", "/usr/pgsql-%d/bin")) {
-            var file = Path.of(folder.formatted(major), "pg_dump");
-            if (Files.isExecutable(file)) {
-                return file.toString();
-            }
-        }
-        var found = "there is none on the PATH";
-        try {
-            var version = VERSION.matcher(run(new ProcessBuilder("pg_dump", "--version")));
-            if (version.find()) {
-                if (Integer.parseInt(version.group(1)) >= major) {
-                    return "pg_dump";
-                }
-                found = "the one on the PATH has version " + version.group(1);
-            }
-        } catch (IOException _) {
-            // The message below says what to install.
-        }
-        throw new MoveInFailure(
-                "pg_dump %d or newer is needed, and %s (Debian: postgresql-client-%d)"
-                        .formatted(major, found, major));
-    }
-
-    private static String run(ProcessBuilder command) throws IOException {
-        var process = command.start();
-        process.getOutputStream().close();
-        var errors = CompletableFuture.supplyAsync(() -> text(process.getErrorStream()));
-        var output = text(process.getInputStream());
-        if (process.onExit().join().exitValue() != 0) {
-            throw new IOException(errors.join().strip());
-        }
-        return output;
-    }
-
-    private static String text(InputStream stream) {
-        try (stream) {
-            return new String(stream.readAllBytes(), UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 
@@ -165,7 +109,7 @@ final class SchemaDump {
             // The target refuses the mark that CLUSTER leaves, and would refuse the index with it.
             own = own.replaceFirst("\\n+ALTER TABLE .* CLUSTER ON .*;", "");
         }
-        return new SchemaStep(kind, name, own, false);
+        return new SchemaStep(kind, name, own);
     }
 
     /// Returns a digest that changes with any change of the schema.

@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /// Creates the source's objects on the target, within the caller's transaction, and reports each
 /// that the target refuses. A check rolls the transaction back, and a move commits it, so the two
@@ -72,15 +71,11 @@ final class SchemaLoad {
     }
 
     private void create(SchemaStep step) {
-        var failure = attempt(step.sql(), true);
+        var failure = target.attempt(step.sql(), true);
         if (failure == null) {
             if (step.sql().matches("(?s)CREATE (FUNCTION|PROCEDURE) .*")) {
                 routines.add(step);
             }
-            return;
-        }
-        if (step.isOptional()) {
-            findings.warning(step.toString(), "not copied: " + failure.reason());
             return;
         }
         var cause = absentObjectIn(failure);
@@ -116,7 +111,7 @@ final class SchemaLoad {
     /// Compiles a body, now that all objects exist. The body may be broken on the source too.
     private void checkBody(SchemaStep routine) {
         var failure =
-                attempt(
+                target.attempt(
                         "SET LOCAL check_function_bodies = on; SET LOCAL search_path = public; "
                                 + routine.sql().replaceFirst("CREATE", "CREATE OR REPLACE"),
                         false);
@@ -136,22 +131,6 @@ final class SchemaLoad {
     }
 
     private Optional<MoveInFailure> readValue(String type) {
-        return Optional.ofNullable(attempt("SELECT " + literal("0") + "::" + type, false));
-    }
-
-    /// Runs statements, and returns their error or null. They are undone if they fail.
-    private @Nullable MoveInFailure attempt(String sql, boolean isKept) {
-        var undo = "ROLLBACK TO step; RELEASE step";
-        target.execute("SAVEPOINT step");
-        try {
-            target.execute(sql + "\n; " + (isKept ? "RELEASE step" : undo));
-            return null;
-        } catch (MoveInFailure e) {
-            if (e.isTransient()) {
-                throw e;
-            }
-            target.execute(undo);
-            return e;
-        }
+        return Optional.ofNullable(target.attempt("SELECT " + literal("0") + "::" + type, false));
     }
 }

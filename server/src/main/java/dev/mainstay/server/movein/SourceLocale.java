@@ -39,6 +39,15 @@ record SourceLocale(boolean isIcu, String name, String ctype) {
         return !isIcu && name.matches("(?i)C|POSIX|C\\.UTF-?8");
     }
 
+    /// Returns what is the same for two locales that sort alike.
+    private String order() {
+        var match = LANGUAGE_AND_COUNTRY.matcher(name);
+        if (isIcu) {
+            return "ICU " + name.replace('_', '-');
+        }
+        return sortsByCodePoints() ? "C" : match.matches() ? match.group(1) : name;
+    }
+
     /// Returns whether the LC_CTYPE knows only the letters of ASCII.
     boolean isAscii() {
         return ctype.equals("C") || ctype.equals("POSIX");
@@ -71,10 +80,16 @@ record SourceLocale(boolean isIcu, String name, String ctype) {
                 : Optional.empty();
     }
 
-    /// Refuses a target database that converts case otherwise than the source. Its generated
-    /// columns would get other values, and its unique indexes other keys.
+    /// Refuses a target database that sorts or converts case otherwise than the source. Its
+    /// generated columns would get other values, and its unique indexes other keys.
     void checkTarget(SqlConnection source, SqlConnection target, Findings findings) {
         var own = of(target);
+        if (!own.order().equals(order())) {
+            findings.difference(
+                    "collation " + name,
+                    "the target's database sorts by %s, because it exists already or lacks this locale"
+                            .formatted(own.name));
+        }
         var dottedI = "SELECT upper('i')";
         String cause;
         if (target.isTrue("SELECT upper(chr(233) COLLATE \"C\") <> chr(233)")) {

@@ -1,5 +1,6 @@
 package dev.mainstay.server.movein;
 
+import dev.mainstay.sql.setting.ServerVersion;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -7,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.core.BaseConnection;
 import org.postgresql.jdbc.PreferQueryMode;
@@ -60,6 +62,31 @@ final class SqlConnection implements AutoCloseable {
         } catch (SQLException e) {
             throw failure(e);
         }
+    }
+
+    /// Runs statements within the open transaction, and returns their error or null. They are
+    /// undone if they fail.
+    @Nullable MoveInFailure attempt(String sql, boolean isKept) {
+        var undo = "ROLLBACK TO step; RELEASE step";
+        execute("SAVEPOINT step");
+        try {
+            execute(sql + "\n; " + (isKept ? "RELEASE step" : undo));
+            return null;
+        } catch (MoveInFailure e) {
+            if (e.isTransient()) {
+                throw e;
+            }
+            execute(undo);
+            return e;
+        }
+    }
+
+    /// Reads the target's catalogs with the columns of PostgreSQL 18, within the open transaction.
+    <T> T inShape18(Supplier<T> reader) {
+        execute("SAVEPOINT shape; SET LOCAL " + ServerVersion.SETTING + " = 18");
+        var result = reader.get();
+        execute("ROLLBACK TO shape; RELEASE shape");
+        return result;
     }
 
     /// Returns the rows of a query as text. NULL is the empty text.

@@ -142,19 +142,25 @@ final class ValueChecks {
 
     private void checkLocale() {
         var locale = SourceLocale.of(source);
-        if (!locale.sortsByCodePoints()) {
+        if (!locale.isIcu() && !locale.sortsByCodePoints()) {
             findings.warning(
                     "collation " + locale.name(),
-                    "a new target database gets this locale if Mainstay has it, but ORDER BY and <"
-                            + " may differ");
+                    "the target has this locale, but not from the source's C library, so ORDER BY"
+                            + " and < may differ");
+        }
+        var rules =
+                "SELECT to_jsonb(d) ->> 'daticurules' FROM pg_database d"
+                        + " WHERE datname = current_database()";
+        if (!source.value(rules).isEmpty()) {
+            findings.difference("ICU_RULES", "the target would sort without them");
         }
         var asciiCtype =
                 "SELECT datctype IN ('C', 'POSIX') FROM pg_database WHERE datname ="
                         + " current_database()";
         if (locale.isAscii() != source.isTrue(asciiCtype)) {
-            findings.warning(
-                    "locale provider builtin",
-                    "on the target, text search and pg_trgm follow its locale "
+            findings.difference(
+                    "LC_CTYPE",
+                    "on the target, text search and pg_trgm follow the builtin locale "
                             + locale.ctype()
                             + ", not the source's LC_CTYPE");
         }

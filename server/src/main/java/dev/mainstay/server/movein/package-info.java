@@ -1,8 +1,11 @@
 /// `mainstay move-in`: moves a database from a running PostgreSQL (the *source*) into a cluster
 /// (the *target*). It is a client of both, and runs in the command's process. Start at [MoveIn].
 ///
-/// - Talking to the servers: [ServerAddress], [PasswordFile], [SqlConnection], [MoveInFailure].
-/// - What is moved: [SourceTable], [SourceLocale], [SchemaStep], [SchemaDump], [RoleSteps].
+/// - Talking to the servers: [ServerAddress], [PasswordFile], [SqlConnection], [ClientProgram],
+///   [MoveInFailure].
+/// - What is moved: [SourceTable], [SourceLocale], [SchemaStep], [SchemaDump], [VersionSettings].
+/// - The rules beside the schema: [RuleCopy], [Rule], [RuleReader], [ServerSettings],
+///   [PrivilegeComparison].
 /// - What cannot be moved: [Findings], [SourceChecks], [MissingCalls], [ValueChecks], [SchemaLoad].
 /// - Rows: [Publications], [Replication], [MoveState], [MoveLock].
 /// - The cut-over: [CutOver], [WritePause], [SourceAccess], [SchemaVersion], [SequenceCopy].

@@ -16,7 +16,7 @@ class SchemaDumpTest {
         assertThat(
                         SchemaDump.split(
                                 header + index + "\n\nALTER TABLE s.t CLUSTER ON i;" + identity))
-                .containsExactly(new SchemaStep("INDEX", "s.i", index + identity, false));
+                .containsExactly(new SchemaStep("INDEX", "s.i", index + identity));
     }
 
     @Test
@@ -43,7 +43,7 @@ class SchemaDumpTest {
 
         assertThat(SchemaDump.split(script))
                 .containsExactly(
-                        new SchemaStep("FUNCTION", "s.f$1$()", function, false),
-                        new SchemaStep("COMMENT", "TABLE \"it's\"", comment, false));
+                        new SchemaStep("FUNCTION", "s.f$1$()", function),
+                        new SchemaStep("COMMENT", "TABLE \"it's\"", comment));
     }
 }

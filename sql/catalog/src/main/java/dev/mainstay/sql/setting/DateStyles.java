@@ -7,13 +7,13 @@ import java.util.Locale;
 
 /// Parses `DateStyle`, which sets the output format of dates and the field order of ambiguous
 /// input.
-final class DateStyles {
+public final class DateStyles {
 
     private DateStyles() {}
 
     /// Parses a value such as `sql, dmy`. A part that the text omits keeps its current value,
     /// unless `german` or `default` implies another.
-    static String read(String name, String text, String current) {
+    public static String read(String name, String text, String current) {
         String style = "";
         String order = "";
         var old = List.of(current.split(", ", -1));
