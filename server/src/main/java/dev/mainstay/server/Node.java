@@ -230,7 +230,8 @@ public final class Node implements AutoCloseable {
     /// Opens the gRPC port, and returns the access rules and TLS for the HTTP port.
     private HttpPort.Security openGrpc() throws IOException {
         var scratch = config.directory().resolve("outgoing");
-        var snapshot = new EtcdSnapshot(core.incomplete::forBackup, identity.group(), scratch);
+        var snapshot =
+                new EtcdSnapshot(core.incomplete::forBackup, accounts, identity.group(), scratch);
         var etcd =
                 new EtcdServices(
                         gateway,

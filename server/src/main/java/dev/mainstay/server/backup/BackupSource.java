@@ -35,7 +35,7 @@ public final class BackupSource {
             var whole = currentBackup(file, snapshot);
             return whole.isPresent()
                     ? BackupFile.read(file, new Pieces(whole.get()), null).describe()
-                    : describe(EtcdState.lastRevision(snapshot));
+                    : EtcdState.describe(snapshot);
         } catch (IOException e) {
             throw named(file, e);
         }
@@ -65,15 +65,18 @@ public final class BackupSource {
         }
     }
 
-    /// Returns our own backup within a snapshot, unless the snapshot's keys are newer. An etcd that
-    /// was restored from our snapshot keeps that bucket, and copies it into all its snapshots.
+    /// Returns our own backup within a snapshot, unless the snapshot's keys or users may be newer.
+    /// An etcd that was restored from our snapshot keeps that bucket, and copies it into all its
+    /// snapshots.
     private static Optional<BoltReader.Cursor> currentBackup(Path file, BoltReader snapshot)
             throws IOException {
         var whole = snapshot.bucket(EtcdSnapshot.WHOLE);
         boolean isCurrent =
                 whole.isPresent()
                         && BackupFile.header(file, new Pieces(whole.get())).revision()
-                                >= EtcdState.lastRevision(snapshot);
+                                >= EtcdState.lastRevision(snapshot)
+                        && (snapshot.bucket(EtcdSnapshot.MEMBERS).isEmpty()
+                                || EtcdAuthBuckets.read(snapshot).isEmpty());
         return isCurrent ? snapshot.bucket(EtcdSnapshot.WHOLE) : Optional.empty();
     }
 
@@ -82,11 +85,6 @@ public final class BackupSource {
         return why.contains(file.toString())
                 ? e
                 : new IOException("%s cannot be used: %s".formatted(file, why), e);
-    }
-
-    private static String describe(long revision) {
-        return "a snapshot of etcd, revision %d; its users and roles are not taken over"
-                .formatted(revision);
     }
 
     /// Returns true for any file that is not a bbolt database, so that an unknown file is reported

@@ -7,7 +7,9 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -78,6 +80,14 @@ final class BoltReader implements AutoCloseable {
     /// Returns the size of the database, without the checksum that follows in a snapshot.
     long bytes() {
         return meta.pages() * meta.pageBytes();
+    }
+
+    List<String> bucketNames() throws IOException {
+        var all = new ArrayList<String>();
+        for (var names = new Cursor(page(meta.root())); names.next(); ) {
+            all.add(new String(names.key, StandardCharsets.UTF_8));
+        }
+        return all;
     }
 
     /// Returns a cursor over the bucket of this name, if there is one.

@@ -3,6 +3,8 @@ package dev.mainstay.server.backup;
 import com.google.protobuf.ByteString;
 import dev.mainstay.client.proto.KeyValue;
 import dev.mainstay.consensus.DurableFiles;
+import dev.mainstay.server.kv.EtcdAccounts;
+import dev.mainstay.server.kv.SqlUsers;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.Keyspace;
@@ -21,14 +23,18 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.UUID;
 
-/// Writes snapshots that etcd's own tools can read: the newest version of each key and the leases,
-/// in etcd's format. An extra bucket, which etcd ignores, holds the whole backup including SQL's
-/// tables.
+/// Writes snapshots that etcd's own tools can read: the newest version of each key, the leases, and
+/// the users and roles if auth is enabled, in etcd's format. An extra bucket, which etcd ignores,
+/// holds the whole backup including SQL's tables.
 public final class EtcdSnapshot {
 
     static final String KEYS = "key";
     static final String LEASES = "lease";
     static final String META = "meta";
+    static final String ALARMS = "alarm";
+
+    /// A bucket that only etcd writes.
+    static final String MEMBERS = "members";
 
     /// The bucket that holds a [BackupFile], in pieces.
     static final String WHOLE = "mainstay";
@@ -38,12 +44,14 @@ public final class EtcdSnapshot {
     private static final KeyRange ALL = new KeyRange(Key.copyOf(Keyspace.KV), Keyspace.kvEnd());
 
     private final LiveState store;
+    private final SqlUsers sqlUsers;
     private final long cluster;
     private final Path scratch;
 
     /// @param scratch holds temporary files; on the state's disk
-    public EtcdSnapshot(LiveState store, long cluster, Path scratch) {
+    public EtcdSnapshot(LiveState store, SqlUsers sqlUsers, long cluster, Path scratch) {
         this.store = store;
+        this.sqlUsers = sqlUsers;
         this.cluster = cluster;
         this.scratch = scratch;
     }
@@ -92,6 +100,10 @@ public final class EtcdSnapshot {
                             }
                         });
                 out.bucket(KEYS, bucket -> writeKeys(view, sorted, bucket));
+                var accounts = EtcdAccounts.in(view, sqlUsers);
+                if (accounts.isOn()) {
+                    EtcdAuthBuckets.write(accounts, out);
+                }
             }
             out.bucket(
                     META,

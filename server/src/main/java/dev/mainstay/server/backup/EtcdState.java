@@ -1,7 +1,12 @@
 package dev.mainstay.server.backup;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.mainstay.client.proto.AlarmMember;
+import dev.mainstay.client.proto.AlarmType;
 import dev.mainstay.client.proto.KeyValue;
+import dev.mainstay.server.gateway.FormatGate;
+import dev.mainstay.server.kv.EtcdAccounts;
+import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.ChangeRows;
 import dev.mainstay.statemachine.mvcc.Hash64;
 import dev.mainstay.statemachine.mvcc.Key;
@@ -22,9 +27,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
-/// Builds a state from an etcd snapshot: the newest version of each key and the leases, with the
-/// same revisions. Older versions are dropped, as after a compaction. Not thread-safe.
+/// Builds a state from an etcd snapshot: the newest version of each key with the same revisions,
+/// the leases, and the users and roles. Older versions are dropped, as after a compaction. Not
+/// thread-safe.
 final class EtcdState {
 
     /// The log index that the new state gets.
@@ -32,6 +39,21 @@ final class EtcdState {
 
     private static final int REVISION_BYTES = 17;
     private static final int BATCH_BYTES = 1 << 20;
+
+    /// The buckets that are carried over, and those that describe only the old cluster.
+    private static final Set<String> KNOWN_BUCKETS =
+            Set.of(
+                    EtcdSnapshot.KEYS,
+                    EtcdSnapshot.LEASES,
+                    EtcdSnapshot.META,
+                    EtcdSnapshot.WHOLE,
+                    EtcdAuthBuckets.AUTH,
+                    EtcdAuthBuckets.USERS,
+                    EtcdAuthBuckets.ROLES,
+                    EtcdSnapshot.ALARMS,
+                    EtcdSnapshot.MEMBERS,
+                    "members_removed",
+                    "cluster");
 
     private final ByteStore rows;
     private final ByteBatch batch;
@@ -55,8 +77,10 @@ final class EtcdState {
     ///
     /// @param micros when the snapshot was taken, in microseconds since 1970
     static long fill(ByteStore rows, BoltReader from, long micros) throws IOException {
+        checkUsable(from);
         try (var batch = rows.newBatch()) {
             var state = new EtcdState(rows, batch);
+            state.putAccounts(EtcdAuthBuckets.read(from));
             state.readLeases(from);
             state.readKeys(from);
             state.advanceTo(compactedRevision(from));
@@ -64,6 +88,49 @@ final class EtcdState {
             state.finish(micros);
             return state.revision;
         }
+    }
+
+    /// Checks a snapshot, and says what a restore would make of it.
+    static String describe(BoltReader from) throws IOException {
+        checkUsable(from);
+        var accounts = EtcdAuthBuckets.read(from);
+        return "a snapshot of etcd, revision %d, with %d users and %d roles; authentication is %s"
+                .formatted(
+                        lastRevision(from),
+                        accounts.users().size(),
+                        accounts.roles().size(),
+                        accounts.isOn() ? "on" : "off");
+    }
+
+    /// Refuses a snapshot that holds more than a restore would keep, or that etcd distrusts.
+    private static void checkUsable(BoltReader from) throws IOException {
+        for (var name : from.bucketNames()) {
+            if (!KNOWN_BUCKETS.contains(name) && from.bucket(name).orElseThrow().next()) {
+                throw new IOException("its bucket " + name + " is unknown, and would be lost");
+            }
+        }
+        var alarms = from.bucket(EtcdSnapshot.ALARMS);
+        while (alarms.isPresent() && alarms.get().next()) {
+            if (AlarmMember.parseFrom(alarms.get().key()).getAlarm() == AlarmType.CORRUPT) {
+                throw new IOException(
+                        "etcd has raised the alarm CORRUPT: repair that cluster, disarm the alarm,"
+                                + " and take a new snapshot");
+            }
+        }
+    }
+
+    private void putAccounts(EtcdAccounts accounts) {
+        if (!accounts.isEmpty()) {
+            putSetting(EtcdAccounts.SETTING, accounts.encode());
+            // Release 0.5 would give SQL the hash of a password as the password itself.
+            var format = Integer.toString(Feature.NEWEST_FORMAT);
+            putSetting(FormatGate.FOUNDED, format.getBytes(StandardCharsets.US_ASCII));
+        }
+    }
+
+    private void putSetting(String name, byte[] value) {
+        batch.put(ColumnFamily.META, MetaRows.setting(name), value);
+        othersSum += Hash64.ofSetting(name, value);
     }
 
     /// Reads all keys, and returns the revision at which etcd would go on.

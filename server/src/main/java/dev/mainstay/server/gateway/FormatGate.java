@@ -42,7 +42,7 @@ public final class FormatGate {
     public static final String MEMBER = "format.member.";
 
     /// The format with which the cluster was founded. Releases before format 4 did not write it.
-    private static final String FOUNDED = "format.founded";
+    public static final String FOUNDED = "format.founded";
 
     /// The format that the cluster has left without waiting for its members.
     private static final String RAISED_FROM = "format.raised_from";

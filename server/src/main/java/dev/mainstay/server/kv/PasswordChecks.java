@@ -3,7 +3,6 @@ package dev.mainstay.server.kv;
 import dev.mainstay.server.security.LoginThrottle;
 import dev.mainstay.sql.access.ScramSecret;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 
 /// Checks the passwords of the etcd API's users. Call it from any thread that may block.
 final class PasswordChecks {
@@ -40,7 +39,7 @@ final class PasswordChecks {
             }
             accounts = newestAccounts(name, from);
         }
-        if (!accounts.isOn() && secret(accounts, name) == null) {
+        if (!accounts.isOn() && secret(accounts, name).isEmpty()) {
             throw new Rejection(EtcdError.AUTH_NOT_ENABLED);
         }
         check(accounts, name, password, from);
@@ -73,16 +72,23 @@ final class PasswordChecks {
         }
     }
 
-    private static @Nullable ScramSecret secret(Accounts accounts, String name) {
+    /// Returns the stored form of a user's password; empty if there is none.
+    private static String secret(Accounts accounts, String name) {
         var user = accounts.users().get(name);
-        return user == null ? null : ScramSecret.parse(user.getPassword().toStringUtf8());
+        return user == null ? "" : user.getPassword().toStringUtf8();
     }
 
     private boolean isRight(Accounts accounts, String name, String password) {
-        var stored = secret(accounts, name);
-        return (stored == null ? DUMMY_SECRET : stored).matches(password)
-                && stored != null
+        return matches(secret(accounts, name), password)
                 && !accountStore.isExpired(name, System.currentTimeMillis());
+    }
+
+    private static boolean matches(String secret, String password) {
+        if (BcryptHash.isHash(secret)) {
+            return BcryptHash.matches(secret, password);
+        }
+        var stored = ScramSecret.parse(secret);
+        return (stored == null ? DUMMY_SECRET : stored).matches(password) && stored != null;
     }
 
     /// Checks a password without recording a successful login, for callers such as monitors that

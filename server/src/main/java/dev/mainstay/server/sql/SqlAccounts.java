@@ -1,6 +1,7 @@
 package dev.mainstay.server.sql;
 
 import dev.mainstay.server.kv.SqlUsers;
+import dev.mainstay.sql.access.ScramSecret;
 import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.catalog.StoredRoles;
 import dev.mainstay.sql.error.SqlException;
@@ -107,8 +108,9 @@ public final class SqlAccounts implements SqlUsers {
         return '"' + name.replace("\"", "\"\"") + '"';
     }
 
+    /// SQL would take any other text, such as a hash from etcd, for the password itself.
     private static String password(String secret) {
-        return secret.isEmpty() ? "" : " PASSWORD '" + secret + "'";
+        return ScramSecret.parse(secret) == null ? "" : " PASSWORD '" + secret + "'";
     }
 
     /// Runs a statement as the superuser, routed to the leader.

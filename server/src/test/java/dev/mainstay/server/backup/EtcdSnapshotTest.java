@@ -5,7 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import dev.mainstay.client.proto.AlarmMember;
+import dev.mainstay.client.proto.AlarmType;
 import dev.mainstay.client.proto.KeyValue;
+import dev.mainstay.client.proto.User;
+import dev.mainstay.server.kv.EtcdAccounts;
+import dev.mainstay.server.sql.SqlAccounts;
 import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.CommandCodec;
@@ -39,8 +44,12 @@ class EtcdSnapshotTest {
     /// Made by etcd 3.4: `a` put twice, `b` put and deleted, `c` on a lease of 500 s, then `d` and
     /// `e` in one transaction.
     private Path ofEtcd() throws IOException {
+        return unpack("etcd-3.4.db.gz");
+    }
+
+    private Path unpack(String resource) throws IOException {
         var file = folder.resolve("etcd.db");
-        try (var packed = EtcdSnapshotTest.class.getResourceAsStream("etcd-3.4.db.gz");
+        try (var packed = EtcdSnapshotTest.class.getResourceAsStream(resource);
                 var bytes = new GZIPInputStream(packed)) {
             Files.copy(bytes, file);
         }
@@ -67,6 +76,53 @@ class EtcdSnapshotTest {
             assertThat(view.leases()).containsExactly(new LeaseState(lease, 500));
             assertThat(view.leaseKeys(lease, 1_000)).containsExactly(Keyspace.kv(bytes("c")));
         }
+    }
+
+    /// Made by etcd 3.4 with auth enabled: the users `root`, `cert` without a password, and `app`,
+    /// whose role `shop` may read a prefix.
+    @Test
+    void usersAndRoles_comeFromEtcd_andGoBackToIt() throws IOException {
+        var file = unpack("etcd-3.4-users.db.gz");
+        var restored = folder.resolve("restored");
+        assertThat(BackupSource.check(file)).endsWith("3 users and 2 roles; authentication is on");
+
+        var _ = BackupSource.restore(file, restored);
+
+        try (var store = StateImage.open(restored);
+                var view = store.openReadView();
+                var original = new BoltReader(file)) {
+            var accounts = EtcdAccounts.in(view, new SqlAccounts());
+            assertThat(accounts).isEqualTo(EtcdAuthBuckets.read(original));
+            assertThat(accounts.users().getFirst().getPassword().toStringUtf8()).startsWith("$2a$");
+            var ours = new EtcdSnapshot(() -> store, new SqlAccounts(), 7, folder).create().file();
+            try (var back = new BoltReader(ours)) {
+                assertThat(EtcdAuthBuckets.read(back)).isEqualTo(accounts);
+            }
+            assertThat(BackupSource.check(ours)).startsWith("revision ");
+        }
+    }
+
+    @Test
+    void whatARestoreWouldLoseOrWiden_isRefused() throws IOException {
+        var superuser = User.newBuilder().setName(ByteString.copyFromUtf8("postgres")).build();
+        var alarm = AlarmMember.newBuilder().setAlarm(AlarmType.CORRUPT).build().toByteArray();
+
+        assertRefused(
+                EtcdAuthBuckets.USERS, bytes("postgres"), superuser.toByteArray(), "superuser");
+        assertRefused(EtcdSnapshot.ALARMS, alarm, new byte[0], "alarm CORRUPT");
+        assertRefused("quotas", bytes("a"), bytes("b"), "bucket quotas is unknown");
+    }
+
+    private void assertRefused(String bucket, byte[] key, byte[] value, String reason)
+            throws IOException {
+        var file = folder.resolve(bucket + ".db");
+        try (var out = new BoltWriter(file)) {
+            out.bucket(bucket, entries -> entries.put(key, value));
+            out.finish();
+        }
+        assertThatThrownBy(() -> BackupSource.check(file)).hasMessageContaining(reason);
+        assertThatThrownBy(() -> BackupSource.restore(file, folder.resolve(bucket)))
+                .hasMessageContaining(reason);
     }
 
     @ParameterizedTest
@@ -106,12 +162,18 @@ class EtcdSnapshotTest {
         assertRestoredAt(22, file);
     }
 
-    @Test
-    void anEtcdThatBeganWithOurSnapshot_comesBackWithItsLaterChanges() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anEtcdThatBeganWithOurSnapshot_comesBackWithItsLaterChanges(boolean isOnlyAuth)
+            throws IOException {
+        long revision = isOnlyAuth ? 1 : 9;
         var file = folder.resolve("etcd.db");
         try (var store = StateImage.open(folder.resolve("state"));
                 var ours =
-                        new BoltReader(new EtcdSnapshot(() -> store, 7, folder).create().file());
+                        new BoltReader(
+                                new EtcdSnapshot(() -> store, new SqlAccounts(), 7, folder)
+                                        .create()
+                                        .file());
                 var out = new BoltWriter(file)) {
             var pieces = ours.bucket(EtcdSnapshot.WHOLE).orElseThrow();
             out.bucket(
@@ -121,10 +183,12 @@ class EtcdSnapshotTest {
                             copy.put(pieces.key(), pieces.value());
                         }
                     });
-            out.bucket(EtcdSnapshot.KEYS, keys -> keys.put(revision(9), entry(9)));
+            out.bucket(EtcdSnapshot.KEYS, keys -> keys.put(revision(revision), entry(revision)));
+            out.bucket(EtcdSnapshot.MEMBERS, _ -> {});
+            EtcdAuthBuckets.write(new EtcdAccounts(isOnlyAuth, List.of(), List.of()), out);
             out.finish();
         }
-        assertRestoredAt(9, file);
+        assertRestoredAt(revision, file);
     }
 
     private static byte[] revision(long main) {
@@ -161,7 +225,9 @@ class EtcdSnapshotTest {
     void ourSnapshot_holdsAll_andWhatEtcdUnderstands() throws IOException {
         try (var store = StateImage.open(folder.resolve("state"))) {
             fill(store);
-            var made = new EtcdSnapshot(() -> store, 7, folder.resolve("scratch")).create();
+            var made =
+                    new EtcdSnapshot(() -> store, new SqlAccounts(), 7, folder.resolve("scratch"))
+                            .create();
 
             assertThat(made.revision()).isEqualTo(store.position().revision());
             assertThat(BackupSource.check(made.file())).startsWith("revision " + made.revision());

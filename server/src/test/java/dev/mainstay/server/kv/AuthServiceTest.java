@@ -451,6 +451,18 @@ class AuthServiceTest {
     }
 
     @Test
+    void aUserFromASnapshotOfEtcd_logsInWithItsPassword_andNotWithItsHash() throws Exception {
+        var hash = "$2a$10$EGvU8TK.Lga/UZJ.QfYEF.I.Hjn47hDY19IZIEoY31/2GB25Uqrki";
+        new AccountStore(etcd.gateway, new FakeSqlUsers(), Duration.ofMinutes(1))
+                .change(accounts -> accounts.withUser(user("app", hash)));
+
+        assertThat(token("app", "pässwort")).isNotEmpty();
+        for (var wrong : new String[] {"", "passwort", hash}) {
+            assertThat(error(() -> token("app", wrong))).contains("authentication failed");
+        }
+    }
+
+    @Test
     void aUserOfAnEarlierRelease_keepsThePassword_untilItIsChanged() throws Rejection {
         var own = ScramSecret.of("own").text();
         var stored = Accounts.NONE.withUser(user("al", own));
