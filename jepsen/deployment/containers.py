@@ -13,7 +13,7 @@ import time
 GATEWAY = '10.77.0.1'
 USER = 999
 ENTRY_POINT = '/opt/mainstay/bin/in-container'
-IMAGE_ENVIRONMENT = {'PATH': '/usr/sbin:/usr/bin', 'PGHOST': '127.0.0.1', 'LANG': 'C.UTF-8'}
+IMAGE_ENVIRONMENT = {'PATH': '/usr/sbin:/usr/bin', 'PGHOST': '127.0.0.1', 'PGPASSFILE': '/tmp/operator/pgpass', 'LANG': 'C.UTF-8'}
 MOUNT_POINTS = ['usr', 'proc', 'dev', 'tmp', 'data', 'opt/mainstay', 'var/lib/postgresql/data']
 
 

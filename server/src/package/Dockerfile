@@ -13,8 +13,8 @@ RUN mv /opt/mainstay-* /opt/mainstay \
   && ln -s /opt/mainstay/bin/mainstay /usr/bin/mainstay \
   && install -d -o mainstay -g mainstay /data /docker-entrypoint-initdb.d \
   && install -d -o mainstay -g mainstay -m 1777 /var/lib/postgresql /var/lib/postgresql/data
-# A node has no Unix socket.
-ENV PGHOST=127.0.0.1 LANG=C.UTF-8
+# A node has no Unix socket. Only root and the node's user can read the password file.
+ENV PGHOST=127.0.0.1 PGPASSFILE=/tmp/operator/pgpass LANG=C.UTF-8
 VOLUME /data /var/lib/postgresql
 EXPOSE 5432 7400-7404
 # It gives the volumes to the user mainstay, and runs the node as that user.

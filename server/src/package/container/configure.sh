@@ -37,8 +37,7 @@ write_config() {
     fi
     local method=${POSTGRES_HOST_AUTH_METHOD:-scram-sha-256}
     [ "$method" != trust ] || say "warning: anyone who reaches the SQL port gets in without a password"
-    # A service mesh may forward other machines' connections from the rest of 127.0.0.0/8.
-    printf 'host all all %s\n' '127.0.0.1/32 trust' '::1/128 trust' "all $method" >/tmp/pg_hba.conf
+    echo "host all all all $method" >/tmp/pg_hba.conf
     settings security.hba_file "${hba_file:-/tmp/pg_hba.conf}"
     echo 'include file("/etc/mainstay/node.conf")'
     printf '%s\n' "${MAINSTAY_SETTINGS:-}"
@@ -46,9 +45,9 @@ write_config() {
   } >"$config"
 }
 
-# Runs psql on this node as the superuser. A password may be needed under the operator's own pg_hba.conf.
+# Runs psql on this node as the superuser, by the operator's key in $PGPASSFILE.
 sql() {
-  PGPASSWORD=${POSTGRES_PASSWORD:-} psql --no-psqlrc --no-password --set ON_ERROR_STOP=1 \
+  PGPASSWORD='' psql --no-psqlrc --no-password --set ON_ERROR_STOP=1 \
     --username "$POSTGRES_USER" --dbname postgres "$@"
 }
 

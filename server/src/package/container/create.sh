@@ -35,7 +35,7 @@ create() {
     settings node.directory "$data.new" listen.host 127.0.0.1 listen.sql_port 7405 advertise.sql_port "$PGPORT" \
       listen.http_port 7406 advertise.http_port 7403
   } >$first
-  PGPORT=7405 "$1" $first
+  PGPORT=7405 PGPASSFILE=$data.new/operator.pgpass "$1" $first
   # `mainstay discover` has found no member's data here.
   rm -rf "$data"
   mv "$data.new" "$data"
@@ -87,7 +87,7 @@ create_superuser_and_database() {
     sql --quiet --command 'DROP ROLE mainstay_setup'
   fi
   [ -z "${POSTGRES_PASSWORD:-}" ] ||
-    sql --quiet <<<$'\\getenv password PGPASSWORD\nALTER ROLE CURRENT_USER PASSWORD :\'password\''
+    sql --quiet <<<$'\\getenv password POSTGRES_PASSWORD\nALTER ROLE CURRENT_USER PASSWORD :\'password\''
   if [ "$POSTGRES_DB" != postgres ]; then
     sql --quiet --set "name=$POSTGRES_DB" --set "locale=$1" <<<"CREATE DATABASE :\"name\" TEMPLATE template0 LOCALE :'locale'"
   elif [ "$1" != C ]; then
@@ -101,7 +101,7 @@ create_superuser_and_database() {
 return_reserved_values() {
   local database
   sql -At0 --command 'SELECT datname FROM pg_database WHERE datallowconn' | while IFS= read -r -d '' database; do
-    PGDATABASE=$database PGOPTIONS='-c default_transaction_read_only=off' psql -X --username "$POSTGRES_USER" --output /dev/null --command \
+    PGPASSWORD='' PGDATABASE=$database PGOPTIONS='-c default_transaction_read_only=off' psql -X --username "$POSTGRES_USER" --output /dev/null --command \
       "SELECT setval(format('%I.%I', schemaname, sequencename), last_value) FROM pg_sequences WHERE last_value IS NOT NULL"
   done
 }

@@ -25,6 +25,7 @@ import dev.mainstay.server.kv.json.PortUnification;
 import dev.mainstay.server.kv.watch.WatchService;
 import dev.mainstay.server.kv.watch.WatchSettings;
 import dev.mainstay.server.peer.PeerService;
+import dev.mainstay.server.security.AccessControl;
 import dev.mainstay.server.security.Authenticators;
 import dev.mainstay.server.security.Tls;
 import dev.mainstay.server.site.RoleChange;
@@ -117,6 +118,9 @@ public final class Node implements AutoCloseable {
                         GrpcTls.of(tls, config.security()));
         core = new NodeReplication(config, identity, threads, grpc, tls, restart);
         gateway = core.gateway;
+        if (tls != null) {
+            tls.knowMembers(() -> ConfiguredTls.memberHosts(config, gateway.membership()));
+        }
         archiver = new Archiver(gateway, core.log, core.source, core.holds, config);
         watches =
                 new WatchService(
@@ -125,10 +129,10 @@ public final class Node implements AutoCloseable {
                                 config.limits().watchProgressInterval()),
                         PortUnification::hangUp);
         sqlDependencies = createSqlDependencies();
-        var httpSecurity = openGrpc();
-        sql = SqlServer.open(config, identity, gateway, sqlDependencies, authenticators, accounts);
+        var access = openGrpc();
+        sql = SqlServer.open(config, identity, gateway, sqlDependencies, access, accounts);
         // The health checks open last, so that a node that is ready accepts every client.
-        http = HttpPort.open(config, gateway, metrics, httpSecurity);
+        http = HttpPort.open(config, gateway, metrics, new HttpPort.Security(access, httpTls()));
         http.serve(Console.PATH, new Console(config, sql.sessions(), sql.passwordLogin()));
         warmup = createWarmup();
         startJobs();
@@ -146,6 +150,10 @@ public final class Node implements AutoCloseable {
     ///   a [RoleChange]. It must not block
     static Node start(NodeConfig config, Runnable restart)
             throws IOException, CannotStartException {
+        // Passwords cannot replace certificates, because the ports between nodes ask for none.
+        if (config.isOpenToAll()) {
+            throw new CannotStartException(config.exposureMessage());
+        }
         SuccessorWatch.checkMarker(config.directory());
         RoleChange.finish(config.directory());
         var identity = Identity.claim(config.directory());
@@ -227,8 +235,8 @@ public final class Node implements AutoCloseable {
         return tls != null && config.security().isHttpEncrypted() ? tls : null;
     }
 
-    /// Opens the gRPC port, and returns the access rules and TLS for the HTTP port.
-    private HttpPort.Security openGrpc() throws IOException {
+    /// Opens the gRPC port, and returns the access control that the other ports share.
+    private AccessControl openGrpc() throws IOException {
         var scratch = config.directory().resolve("outgoing");
         var snapshot =
                 new EtcdSnapshot(core.incomplete::forBackup, accounts, identity.group(), scratch);
@@ -261,8 +269,8 @@ public final class Node implements AutoCloseable {
                                 gateway,
                                 metrics::scrape,
                                 etcd.messageBytesMax(),
-                                etcd.monitors()));
-        return new HttpPort.Security(etcd.monitors(), httpTls());
+                                etcd.access()));
+        return etcd.access();
     }
 
     /// Returns the gRPC services that are not part of etcd's API.
@@ -281,7 +289,7 @@ public final class Node implements AutoCloseable {
                                 new JoinService(gateway, config.directory()).definition(),
                                 new HealthStatusManager().getHealthService().bindService(),
                                 sqlDependencies.remoteSessions().definition()));
-        services.add(sqlDependencies.grpc().definition(etcd::isAuthEnabled));
+        services.add(sqlDependencies.grpc().definition());
         services.addAll(GrpcPort.reflection());
         services.addAll(core.peerServices());
         services.addAll(certificates.services());

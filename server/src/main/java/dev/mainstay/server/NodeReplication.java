@@ -43,7 +43,6 @@ import dev.mainstay.server.site.SuccessorWatch;
 import dev.mainstay.server.transport.GrpcPort;
 import dev.mainstay.server.transport.Halt;
 import dev.mainstay.server.transport.NodeThreads;
-import dev.mainstay.server.trust.ExposureCheck;
 import dev.mainstay.server.trust.RaftTls;
 import dev.mainstay.statemachine.feed.ChangeFeed;
 import dev.mainstay.statemachine.tuning.Thresholds;
@@ -84,7 +83,6 @@ final class NodeReplication {
     private final SiteWatch siteWatch;
     private final EpochWatch epochWatch;
     private final SuccessorWatch successors;
-    private final ExposureCheck exposure;
     private final @Nullable RaftTls raftTls;
 
     /// Opens the state and starts the log.
@@ -120,7 +118,6 @@ final class NodeReplication {
                         threads.eventLoop(),
                         holds);
         checkFormat();
-        exposure = ExposureCheck.check(config, identity, machine.store());
         raftTls = RaftTls.of(tls, config.security(), identity, machine::store);
         var settings = logSettings(raftTls == null ? PeerEncryption.NONE : raftTls);
         var following = FollowFile.open(config.directory());
@@ -155,7 +152,6 @@ final class NodeReplication {
     private void finishReplay() throws CannotStartException {
         log.awaitReplay();
         LOG.info("consistent recovery state reached at {}", machine.store().position());
-        exposure.recheck(config, machine.store());
         incomplete.warnings().forEach(warning -> LOG.warn("this node {}", warning));
     }
 
@@ -297,8 +293,6 @@ final class NodeReplication {
         var timeout = config.raft().electionTimeout();
         var majority = new MissingMajority(gateway, log::leaderSilentMillis, timeout);
         jobs.everywhere("check majority", majority::check);
-        jobs.everywhere("mark exposure", () -> exposure.markCluster(gateway))
-                .every(Duration.ofSeconds(2));
         if (raftTls != null) {
             jobs.everywhere("switch raft tls", () -> raftTls.runUpkeep(gateway));
         }

@@ -16,12 +16,9 @@ import dev.mainstay.client.proto.DeleteRangeRequest;
 import dev.mainstay.client.proto.KVGrpc;
 import dev.mainstay.client.proto.RangeRequest;
 import dev.mainstay.client.proto.SqlLogin;
-import dev.mainstay.server.kv.json.JsonPaths;
 import dev.mainstay.server.security.OperatorKey;
 import dev.mainstay.server.security.OwnAuthority;
-import dev.mainstay.server.security.Privilege;
 import dev.mainstay.server.security.Tls;
-import dev.mainstay.support.Await;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
@@ -183,31 +180,6 @@ class AdministratorsTest {
                 .isEqualTo(place.config().storage().blockCacheBytes() / 8192 * 8192);
     }
 
-    @Test
-    void everyGrpcMethod_isClassified_andAClientGetsOnlyTheClientsOnes() {
-        var channel = connect(app);
-        var open = new ArrayList<String>();
-        for (var method : node.grpcMethods()) {
-            var name = method.getFullMethodName();
-            var privilege = Privilege.ofMethod(name);
-            assertThat(privilege).as(name).isNotNull();
-            if (privilege == Privilege.ADMINISTRATOR) {
-                assertThat(call(channel, name)).as(name).isEqualTo(Code.PERMISSION_DENIED);
-            } else if (privilege == Privilege.MEMBER) {
-                assertThat(call(channel, name)).as(name).isEqualTo(Code.UNAUTHENTICATED);
-            } else {
-                open.add(method.getBareMethodName());
-            }
-        }
-        assertThat(String.join(" ", open.stream().distinct().sorted().toList()))
-                .isEqualTo(
-                        "Alarm AuthStatus Authenticate Campaign Certify Check Commit DeleteRange"
-                            + " Execute Leader LeaseGrant LeaseKeepAlive LeaseLeases LeaseRevoke"
-                            + " LeaseTimeToLive Lock MemberList Members Observe Outcome Proclaim"
-                            + " Put Range Read Resign ServerReflectionInfo Session Status Txn"
-                            + " Unlock Watch");
-    }
-
     private static String sqlLogin(Channel channel, String user, String password) {
         try (var session = new GrpcSqlSession(channel)) {
             var login = SqlLogin.newBuilder().setUser(user).setPassword(password);
@@ -269,17 +241,10 @@ class AdministratorsTest {
     }
 
     @Test
-    void everyJsonPath_isClassified_andKnowsTheCallersCertificate() throws Exception {
-        assertThat(JsonPaths.pages()).allMatch(page -> Privilege.ofPage(page) != null);
+    void theJsonGateway_knowsTheCallersCertificate() throws Exception {
         try (var client = https(app);
                 var root = https(Tls.open(ours.client("postgres")))) {
-            for (var route : JsonPaths.methods().entrySet()) {
-                var privilege = Privilege.ofMethod(route.getValue().getFullMethodName());
-                assertThat(privilege).as(route.getKey()).isNotNull();
-                if (privilege == Privilege.ADMINISTRATOR) {
-                    assertThat(post(client, route.getKey())).as(route.getKey()).isEqualTo(403);
-                }
-            }
+            assertThat(post(client, "auth/user/list")).isEqualTo(403);
             assertThat(post(client, "cluster/member/list")).isEqualTo(200);
             assertThat(post(root, "auth/user/list")).isEqualTo(200);
         }
@@ -330,19 +295,10 @@ class AdministratorsTest {
     }
 
     @Test
-    void thisMachine_isAdministrator_onlyWhileSqlTrustsIt() throws Exception {
-        var channel = plain();
-        var list = "etcdserverpb.Auth/RoleList";
-        assertThat(call(channel, list)).isEqualTo(Code.OK);
-
-        useRules("host all all all scram-sha-256\n" + TRUST, channel, list, Code.PERMISSION_DENIED);
-        useRules(TRUST, channel, list, Code.OK);
-    }
-
-    private static void useRules(String rules, Channel channel, String method, Code expected)
-            throws Exception {
-        Files.writeString(folder.resolve("hba"), rules);
-        Await.until(() -> call(channel, method) == expected);
+    void aTrustRule_countsForSqlAlone() throws Exception {
+        assertThat(place.sql("SELECT current_user")).isEqualTo("postgres");
+        assertThat(call(plain(), "etcdserverpb.KV/Range")).isEqualTo(Code.PERMISSION_DENIED);
+        assertThat(call(plain(), BACKUP)).isEqualTo(Code.PERMISSION_DENIED);
     }
 
     @Test

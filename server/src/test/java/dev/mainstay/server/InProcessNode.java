@@ -1,5 +1,7 @@
 package dev.mainstay.server;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.mainstay.client.Mainstay;
 import dev.mainstay.client.proto.AdminGrpc;
 import dev.mainstay.client.proto.ChangeMembersRequest;
@@ -79,11 +81,20 @@ record InProcessNode(Path file, NodeConfig config) {
             new Bootstrap(node.id(), 1, members).write(node.config.directory());
             started.add(Node.start(node.config));
         }
-        try (var database =
-                Mainstay.builder(nodes[0].address()).timeout(Duration.ofMinutes(1)).connect()) {
+        try (var database = nodes[0].client().timeout(Duration.ofMinutes(1)).connect()) {
             database.put("greeting", "hello");
         }
         return started;
+    }
+
+    /// Prepares a client that has this node's certificate, if there is one.
+    Mainstay.Builder client() {
+        var security = config.security();
+        return security.certificate() == null
+                ? Mainstay.builder(address())
+                : Mainstay.builder("https://" + address())
+                        .authority(requireNonNull(security.memberCa()))
+                        .certificate(security.certificate(), requireNonNull(security.key()));
     }
 
     /// Starts this node empty as a node that pulls its entries, and adds it through `member`.

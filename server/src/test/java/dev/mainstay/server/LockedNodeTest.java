@@ -23,20 +23,17 @@ import dev.mainstay.consensus.Identity;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.server.admin.JoinService;
 import dev.mainstay.server.backup.NextEpoch;
-import dev.mainstay.server.backup.StateImage;
 import dev.mainstay.server.cli.remote.MemberAddresses;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.ConfigLoader;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.group.Epoch;
-import dev.mainstay.server.group.StoreDirectory;
 import dev.mainstay.server.peer.PeerGrpc;
 import dev.mainstay.server.peer.ReportRequest;
 import dev.mainstay.server.restore.MajorityRecovery;
 import dev.mainstay.server.security.CertificateAuthority;
 import dev.mainstay.server.security.OwnAuthority;
 import dev.mainstay.server.security.Tls;
-import dev.mainstay.server.trust.ExposureCheck;
 import dev.mainstay.support.Await;
 import dev.mainstay.support.FreePorts;
 import io.grpc.ChannelCredentials;
@@ -304,8 +301,8 @@ class LockedNodeTest {
                 .isTrue();
         try {
             assertThat(ours.authority().hasKeys()).isTrue();
-            checkExposure(Map.of("security.insecure", true));
-            assertThatThrownBy(() -> checkExposure(Map.of()))
+            var open = plain(Map.of("listen.host", "0.0.0.0", "advertise.host", "db1.example"));
+            assertThatThrownBy(() -> Node.start(open))
                     .hasMessageContaining("lets whoever reaches this node");
         } finally {
             node = Node.start(config);
@@ -320,15 +317,6 @@ class LockedNodeTest {
                         .timeout(Duration.ofMinutes(1))
                         .connect()) {
             assertThat(database.get("greeting").value()).contains(Bytes.of("hello"));
-        }
-    }
-
-    /// Runs the exposure check for a node on all addresses without certificates; no port is opened.
-    private static void checkExposure(Map<String, Object> more) throws Exception {
-        var open = new HashMap<>(more);
-        open.putAll(Map.of("listen.host", "0.0.0.0", "advertise.host", "db1.example"));
-        try (var store = StateImage.open(StoreDirectory.open(config.directory()).current())) {
-            var _ = ExposureCheck.check(plain(open), Identity.claim(config.directory()), store);
         }
     }
 }

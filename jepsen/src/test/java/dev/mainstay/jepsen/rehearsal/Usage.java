@@ -106,7 +106,10 @@ final class Usage {
 
     private static String metrics(Host host) throws IOException {
         var url = URI.create("http://127.0.0.1:%d/metrics".formatted(host.httpPort())).toURL();
-        try (var page = url.openStream()) {
+        var request = url.openConnection();
+        request.setRequestProperty(
+                "mainstay-operator", Files.readString(host.data().resolve("operator.key")));
+        try (var page = request.getInputStream()) {
             return new String(page.readAllBytes(), StandardCharsets.UTF_8);
         }
     }

@@ -11,10 +11,7 @@ import dev.mainstay.server.security.Tls;
 import dev.mainstay.support.Deadline;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
-import io.grpc.Grpc;
-import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -143,27 +140,11 @@ public final class AuthoritySharing {
                 .getValue();
     }
 
-    /// Returns the service. Callers need a member's certificate, even while the cluster is
-    /// migrating to TLS.
     public ServerServiceDefinition definition() {
         var handler =
                 ServerCalls.<Struct, BoolValue>asyncUnaryCall(
                         (offer, answer) -> Thread.startVirtualThread(() -> answer(offer, answer)));
-        return ServerServiceDefinition.builder(NAME)
-                .addMethod(
-                        OFFER,
-                        (call, headers) -> {
-                            var chain =
-                                    Tls.peerChain(
-                                            call.getAttributes()
-                                                    .get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
-                            if (chain != null && tls.isMember(chain)) {
-                                return handler.startCall(call, headers);
-                            }
-                            call.close(Status.UNAUTHENTICATED, new Metadata());
-                            return new ServerCall.Listener<>() {};
-                        })
-                .build();
+        return ServerServiceDefinition.builder(NAME).addMethod(OFFER, handler).build();
     }
 
     private synchronized void answer(Struct offer, StreamObserver<BoolValue> answer) {

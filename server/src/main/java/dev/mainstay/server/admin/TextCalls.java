@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 /// A gRPC service whose methods take and return named texts, and may block. Each call has a virtual
 /// thread.
 ///
-/// @param service the service's full name, by which `Privilege` decides who may call it
+/// @param service the service's full name, by which `Right` lists its methods
 public record TextCalls(String service) {
 
     /// What operators ask of a node about cascading replicas and sites.

@@ -72,6 +72,7 @@ public final class Cli {
                         .addSubcommand(new ServerCommand(starter))
                         .addSubcommand(new ClusterCommand(starter))
                         .addSubcommand(new StatusCommand())
+                        .addSubcommand(PsqlCommand.create())
                         .addSubcommand(new SiteCommand())
                         .addSubcommand(new TokenCommand())
                         .addSubcommand(new CertificateCommand())

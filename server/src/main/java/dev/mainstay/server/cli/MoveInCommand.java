@@ -1,12 +1,17 @@
 package dev.mainstay.server.cli;
 
+import dev.mainstay.server.cli.remote.OperatorLogin;
 import dev.mainstay.server.cli.terminal.CommandFailure;
 import dev.mainstay.server.cli.terminal.Terminal;
+import dev.mainstay.server.config.BadConfig;
+import dev.mainstay.server.config.ConfigLoader;
 import dev.mainstay.server.movein.MoveIn;
 import dev.mainstay.server.movein.MoveInFailure;
 import dev.mainstay.server.movein.ServerAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -47,6 +52,14 @@ final class MoveInCommand implements Callable<Integer> {
                             + " else the local cluster, and the source's database name.")
     private String target = "";
 
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            description =
+                    "Move into the node with this node.conf, without a password. You must be able"
+                        + " to read its data directory.")
+    private @Nullable Path config;
+
     @Option(names = "--check", description = "Only report what cannot be moved.")
     private boolean isCheck;
 
@@ -69,7 +82,7 @@ final class MoveInCommand implements Callable<Integer> {
     private int pauseSecondsMax = 30;
 
     @Override
-    public Integer call() throws CommandFailure {
+    public Integer call() throws CommandFailure, BadConfig {
         if ((isCheck && isAbort) || (isCutOver && (isCheck || isAbort))) {
             throw wrongUsage("give only one of --check, --cut-over and --abort");
         }
@@ -94,9 +107,13 @@ final class MoveInCommand implements Callable<Integer> {
         return new ParameterException(Objects.requireNonNull(spec).commandLine(), message);
     }
 
-    private MoveIn open() {
+    private MoveIn open() throws CommandFailure, BadConfig {
         var from = ServerAddress.ofSource(source);
-        var to = ServerAddress.ofTarget(target, System.getenv(), from);
+        var environment = new HashMap<>(System.getenv());
+        if (config != null) {
+            environment.putAll(OperatorLogin.of(ConfigLoader.load(config)).environment());
+        }
+        var to = ServerAddress.ofTarget(target, environment, from);
         var options = new MoveIn.Options(Set.copyOf(leftOut), Duration.ofSeconds(pauseSecondsMax));
         return new MoveIn(withPassword(from), withPassword(to), options, Terminal::print);
     }

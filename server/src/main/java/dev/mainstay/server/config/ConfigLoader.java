@@ -265,6 +265,9 @@ public final class ConfigLoader {
                 file("security.tls.key"),
                 file("security.tls.client_ca"),
                 file("security.tls.member_ca"),
+                has(PeerSettings.MEMBER_HOSTS)
+                        ? List.of(text(PeerSettings.MEMBER_HOSTS).split("[,\\s]+"))
+                        : List.of(),
                 file("security.tls.revoked"),
                 file("security.hba_file"),
                 text("security.tls.http").equals("true"),

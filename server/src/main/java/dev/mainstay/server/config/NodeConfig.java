@@ -43,12 +43,24 @@ public record NodeConfig(
     /// Returns whether any other machine could read and write all keys, without
     /// `security.insecure`.
     public boolean isOpenToAll() {
-        var host = listen.host;
-        boolean isLoopback =
-                host.startsWith("127.") || host.equals("localhost") || host.equals("::1");
-        return !isLoopback
+        return !isLoopback(listen.host)
                 && !security.isInsecure
                 && (security.certificate == null || security.clientCa == null);
+    }
+
+    /// Returns whether other machines can reach this node. A node on loopback that has a
+    /// certificate for another name is taken to stand behind a proxy.
+    public boolean isReachable() {
+        return !isLoopback(listen.host)
+                || (security.certificate != null && !isLoopback(advertise.host));
+    }
+
+    private static boolean isLoopback(String host) {
+        try {
+            return InetAddress.ofLiteral(host).isLoopbackAddress();
+        } catch (IllegalArgumentException _) {
+            return host.equalsIgnoreCase("localhost");
+        }
     }
 
     /// Returns a copy that uses the certificates of the cluster's own authority.
@@ -60,6 +72,7 @@ public record NodeConfig(
                         key,
                         clientCa,
                         memberCa,
+                        security.memberHosts,
                         security.revoked,
                         security.hbaFile,
                         security.isHttpEncrypted,
@@ -162,6 +175,7 @@ public record NodeConfig(
     /// @param certificate null without TLS, like `key`
     /// @param clientCa null if clients need no certificate
     /// @param memberCa null if `clientCa` also signs the members' certificates
+    /// @param memberHosts the hosts of nodes that may join or belong to another site
     /// @param revoked a file of certificate revocation lists, or null
     /// @param hbaFile a `pg_hba.conf`, or null
     /// @param isHttpEncrypted whether the HTTP port uses TLS only
@@ -174,6 +188,7 @@ public record NodeConfig(
             @Nullable Path key,
             @Nullable Path clientCa,
             @Nullable Path memberCa,
+            List<String> memberHosts,
             @Nullable Path revoked,
             @Nullable Path hbaFile,
             boolean isHttpEncrypted,
@@ -193,6 +208,7 @@ public record NodeConfig(
                     key,
                     clientCa,
                     null,
+                    List.of(),
                     null,
                     null,
                     false,
@@ -202,9 +218,12 @@ public record NodeConfig(
                     areMembersEncrypted);
         }
 
-        /// Returns whether a client at this address needs TLS for anything but health checks.
-        public boolean needsTls(InetAddress address) {
-            return certificate != null && isTlsRequired && !address.isLoopbackAddress();
+        /// Returns whether a client of the SQL port at this address needs TLS.
+        public boolean needsTlsForSql(InetAddress address) {
+            return certificate != null
+                    && isTlsRequired
+                    && !isSqlTlsOptional
+                    && !address.isLoopbackAddress();
         }
     }
 

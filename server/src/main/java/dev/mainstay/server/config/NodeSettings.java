@@ -328,8 +328,7 @@ public final class NodeSettings {
                         "security.tls.member_ca",
                         file,
                         "security.tls.client_ca",
-                        "Authorities that sign node certificates only. With this, no"
-                                + " client certificate can pass as a node's."),
+                        "Authorities that sign node certificates only."),
                 derived(
                         "security.tls.revoked",
                         file,
@@ -351,7 +350,7 @@ public final class NodeSettings {
                 derived(
                         "security.hba_file",
                         SettingType.path("a file as PostgreSQL's pg_hba.conf"),
-                        "this machine is trusted, others need a password",
+                        "passwords; a local node trusts its machine",
                         "A pg_hba.conf: who may log in to SQL, from where, and how. The"
                                 + " file is reloaded when it changes."),
                 of(

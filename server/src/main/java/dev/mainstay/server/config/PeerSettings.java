@@ -26,6 +26,8 @@ public record PeerSettings(
         List<HostAndPort> primaryPeers,
         @Nullable String primaryArchive) {
 
+    static final String MEMBER_HOSTS = "security.tls.member_hosts";
+
     private static final String PEERS = "cluster.peers";
     private static final String STANDBY_OF = "cluster.standby_of";
     private static final String HOSTS = "[A-Za-z0-9.:,\\s\\[\\]-]+";
@@ -71,7 +73,7 @@ public record PeerSettings(
 
     /// Turns each list of hosts, such as `cluster.peers = [a, b]`, into the text `"a,b"`.
     static Config joinLists(Config config) {
-        return joinList(joinList(config, PEERS), STANDBY_OF);
+        return joinList(joinList(joinList(config, PEERS), STANDBY_OF), MEMBER_HOSTS);
     }
 
     private static Config joinList(Config config, String key) {
@@ -113,6 +115,14 @@ public record PeerSettings(
                         "members are added by hand",
                         "The advertise.host of every node, in the same order on all nodes. The"
                                 + " nodes then form a cluster by themselves."),
+                new NodeSetting(
+                        MEMBER_HOSTS,
+                        new SettingType.Text(HOSTS, "hosts, separated by commas"),
+                        null,
+                        "the present members",
+                        "If one authority signs for nodes and clients: the hosts of nodes that may"
+                            + " join, or belong to another site. Certificates for other hosts are"
+                            + " clients'."),
                 new NodeSetting(
                         "cluster.secret_file",
                         SettingType.path("a file"),

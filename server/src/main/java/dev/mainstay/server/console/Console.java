@@ -8,7 +8,6 @@ import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
-import com.sun.net.httpserver.HttpsExchange;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.pgwire.PasswordLogin;
 import dev.mainstay.sql.error.SqlException;
@@ -45,7 +44,7 @@ public final class Console implements HttpHandler {
 
     public Console(NodeConfig config, Sessions sessions, PasswordLogin login) {
         this.config = config;
-        signOns = new SignOns(sessions, login, config.advertise().host());
+        signOns = new SignOns(sessions, login);
         sql = new ConsoleSql(sessions);
     }
 
@@ -74,7 +73,6 @@ public final class Console implements HttpHandler {
             throws IOException, HttpRefusal, InterruptedException {
         var path = exchange.getRequestURI().getPath();
         if (path.startsWith(API)) {
-            requireSafeTransport(exchange);
             send(exchange, 200, JSON, call(exchange, path.substring(API.length())).getBytes(UTF_8));
         } else if (path.equals(PATH)) {
             exchange.getResponseHeaders().set("Location", "console/");
@@ -113,20 +111,6 @@ public final class Console implements HttpHandler {
     private static String[] arguments(HttpExchange exchange) {
         var query = exchange.getRequestURI().getQuery();
         return query == null ? new String[0] : query.split("&", -1);
-    }
-
-    private void requireSafeTransport(HttpExchange exchange) throws HttpRefusal {
-        if (!(exchange instanceof HttpsExchange)
-                && config.security().needsTls(exchange.getRemoteAddress().getAddress())) {
-            throw new HttpRefusal(
-                    403,
-                    "This node takes no password without TLS. Set security.tls.http = true and use"
-                            + " https, or connect through an SSH tunnel.");
-        }
-        var site = exchange.getRequestHeaders().getFirst("Sec-Fetch-Site");
-        if (site != null && !site.equals("same-origin") && !site.equals("none")) {
-            throw new HttpRefusal(403, "requests from other sites are refused");
-        }
     }
 
     /// Reads the body of a POST: a JSON object of texts and numbers.

@@ -2,7 +2,6 @@ package dev.mainstay.server.console;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
-import com.google.common.net.InetAddresses;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsExchange;
 import dev.mainstay.server.pgwire.PasswordLogin;
@@ -16,7 +15,6 @@ import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Map;
 
 /// The users who have signed on to this node's console, by their tokens. Thread-safe.
@@ -26,8 +24,6 @@ import java.util.Map;
 final class SignOns {
 
     private static final String BEARER = "Bearer ";
-    private static final List<String> PROXY_HEADERS =
-            List.of("Forwarded", "X-Forwarded-For", "X-Real-IP");
 
     /// A user whose login has succeeded.
     record User(Role role, String database, InetSocketAddress from, boolean hadPassword) {}
@@ -41,12 +37,10 @@ final class SignOns {
     private final SecureRandom random = new SecureRandom();
     private final Sessions sessions;
     private final PasswordLogin login;
-    private final String ownHost;
 
-    SignOns(Sessions sessions, PasswordLogin login, String ownHost) {
+    SignOns(Sessions sessions, PasswordLogin login) {
         this.sessions = sessions;
         this.login = login;
-        this.ownHost = ownHost;
     }
 
     /// Checks a login. A password that is given must be right, even where none is needed.
@@ -103,18 +97,8 @@ final class SignOns {
                 database,
                 exchange.getRemoteAddress().getAddress(),
                 exchange instanceof HttpsExchange,
-                !hasPassword && isDirect(exchange));
-    }
-
-    /// Returns whether the request has passed no proxy, and names this node. A foreign site can
-    /// point its own name at a trusted address (DNS rebinding), so any other name needs a password.
-    private boolean isDirect(HttpExchange exchange) {
-        var headers = exchange.getRequestHeaders();
-        var host = String.valueOf(headers.getFirst("Host")).replaceFirst(":[0-9]+$", "");
-        return PROXY_HEADERS.stream().noneMatch(headers::containsKey)
-                && (InetAddresses.isUriInetAddress(host)
-                        || host.equalsIgnoreCase("localhost")
-                        || host.equalsIgnoreCase(ownHost));
+                login.source(exchange.getRequestHeaders()::getFirst),
+                hasPassword);
     }
 
     private CatalogSnapshot catalog() {

@@ -1,6 +1,9 @@
 package dev.mainstay.server.kv;
 
 import com.google.protobuf.Message;
+import dev.mainstay.client.proto.AuthRoleGetRequest;
+import dev.mainstay.client.proto.AuthUserGetRequest;
+import dev.mainstay.client.proto.ChangeMembersRequest;
 import dev.mainstay.client.proto.LeaseKeepAliveRequest;
 import dev.mainstay.client.proto.NewMember;
 import dev.mainstay.client.proto.WatchRequest;
@@ -8,10 +11,13 @@ import dev.mainstay.client.proto.WatchResponse;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.kv.AccessRules.LeaseKeys;
 import dev.mainstay.server.kv.AccessRules.WouldBlock;
-import dev.mainstay.server.kv.json.CallOrigin;
+import dev.mainstay.server.kv.json.CallCredentials;
+import dev.mainstay.server.security.AccessControl;
 import dev.mainstay.server.security.Audit;
-import dev.mainstay.server.security.Authenticators;
-import dev.mainstay.server.security.Privilege;
+import dev.mainstay.server.security.Caller;
+import dev.mainstay.server.security.Credentials;
+import dev.mainstay.server.security.Refusal;
+import dev.mainstay.server.security.Right;
 import dev.mainstay.server.security.ThrottledAudit;
 import io.grpc.Context;
 import io.grpc.Contexts;
@@ -23,15 +29,14 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Intercepts every gRPC call of a node, and admits it only if the caller has the [Privilege] that
-/// the method needs. Runs on the event loop.
+/// Intercepts every gRPC call of a node, and admits it only if [AccessControl] says that the caller
+/// has the method's [Right]. Runs on the event loop.
 final class AccessGuard implements ServerInterceptor {
 
     private static final Logger LOG = LoggerFactory.getLogger(AccessGuard.class);
@@ -57,103 +62,152 @@ final class AccessGuard implements ServerInterceptor {
     /// it.
     private static final String POLLED = "mainstay.v1.Sites/Status";
 
-    private static final Status UNCLASSIFIED =
-            Status.PERMISSION_DENIED.withDescription("nobody is permitted to call this method");
-    private static final Status NOT_A_MEMBER =
-            Status.UNAUTHENTICATED.withDescription("only for members with a certificate");
-
-    private final AdministratorCheck administrators;
+    private final AccessControl access;
     private final AccountStore accountStore;
     private final Gateway gateway;
-    private final Authenticators authenticators;
     private final ResponseHeaders headers;
     private final ThrottledAudit audit = new ThrottledAudit();
 
-    AccessGuard(AccountStore accountStore, Gateway gateway, Authenticators authenticators) {
-        this.authenticators = authenticators;
+    AccessGuard(AccessControl access, AccountStore accountStore, Gateway gateway) {
+        this.access = access;
         this.accountStore = accountStore;
         this.gateway = gateway;
         this.headers = new ResponseHeaders(gateway);
-        this.administrators = new AdministratorCheck(accountStore, gateway, authenticators);
     }
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         var method = call.getMethodDescriptor();
-        return switch (Privilege.ofMethod(method.getFullMethodName())) {
-            case null -> refuse(call, headers, UNCLASSIFIED);
-            case MONITOR -> throw new AssertionError("only pages are for monitors: " + method);
-            case ANYBODY -> {
-                var from = CallOrigin.of(call.getAttributes(), headers).host();
-                yield Contexts.interceptCall(
-                        Context.current().withValue(ADDRESS, from), call, headers, next);
-            }
-            case MEMBER ->
-                    !authenticators.checksMembers()
-                                    || authenticators.mayBeMember(
-                                            CallOrigin.of(call.getAttributes(), headers).shown())
-                            ? next.startCall(call, headers)
-                            : refuse(call, headers, NOT_A_MEMBER);
-            case CLIENT ->
-                    method.getType() == MethodType.UNARY && !accountStore.now().isOn()
-                            ? next.startCall(call, headers)
-                            : new Guarded<>(call, headers, false).start(headers, next);
-            case ADMINISTRATOR -> new Guarded<>(call, headers, true).start(headers, next);
+        var right = Right.ofMethod(method.getFullMethodName());
+        var credentials = CallCredentials.read(call.getAttributes(), headers);
+        boolean isOfClient = right == Right.KEYS || right == Right.STATUS;
+        if (right != null && (right.isAudited() || (isOfClient && accountStore.now().isOn()))) {
+            return new Guarded<>(call, credentials, right, false).start(headers, next);
+        }
+        var caller = access.identify(credentials);
+        var refusal = access.refusal(caller, right);
+        if (refusal != null) {
+            var why = status(refusal, method);
+            auditRefusal(call, caller, why);
+            call.close(why, new Metadata());
+            return new ServerCall.Listener<>() {};
+        }
+        if (right == Right.LOG_IN) {
+            var context = Context.current().withValue(ADDRESS, credentials.host());
+            return Contexts.interceptCall(context, call, headers, next);
+        }
+        return right == Right.KEYS && method.getType() != MethodType.UNARY
+                ? new Guarded<>(call, credentials, right, true).start(headers, next)
+                : next.startCall(call, headers);
+    }
+
+    /// Returns etcd's own error where etcd has one.
+    private static Status status(Refusal refusal, Object request) {
+        return switch (refusal) {
+            case NEEDS_USER -> AccessRules.refusal(true, request).status();
+            case NOT_PERMITTED -> AccessRules.refusal(false, request).status();
+            case INVALID_LOGIN -> EtcdError.INVALID_TOKEN.status();
+            case NOT_A_MEMBER -> Status.UNAUTHENTICATED.withDescription(refusal.message());
+            case UNDECLARED,
+                    FOREIGN_HOST,
+                    NEEDS_TLS,
+                    NEEDS_CERTIFICATE,
+                    NEEDS_ACCOUNT,
+                    NEEDS_MONITOR,
+                    NEEDS_ADMINISTRATOR,
+                    NEEDS_JOIN_TOKEN,
+                    ONLY_JOINING ->
+                    Status.PERMISSION_DENIED.withDescription(
+                            "etcdserver: permission denied: " + refusal.message());
         };
     }
 
-    private <Q> ServerCall.Listener<Q> refuse(ServerCall<Q, ?> call, Metadata headers, Status why) {
-        var caller =
-                Caller.of(authenticators, accountStore.tokens(), call.getAttributes(), headers);
-        auditRefusal(call, caller.auditName(Accounts.NONE), caller, why);
-        call.close(why, new Metadata());
-        return new ServerCall.Listener<>() {};
-    }
-
-    private void auditRefusal(
-            ServerCall<?, ?> call, @Nullable String name, Caller caller, Status why) {
+    private void auditRefusal(ServerCall<?, ?> call, Caller caller, Status why) {
         audit.refused(
                 "etcd",
-                Objects.requireNonNullElse(name, ""),
-                caller.origin().host(),
+                caller.name(),
+                caller.credentials().host(),
                 call.getMethodDescriptor().getBareMethodName() + ": " + why.getDescription());
+    }
+
+    /// Returns whether a request needs no more than the caller has, although its method does: as in
+    /// etcd, users may see their own roles, and an announced node may add itself.
+    private boolean isExempt(Caller caller, Object request) {
+        var accounts = accountStore.local();
+        return switch (request) {
+            case AuthUserGetRequest get ->
+                    caller instanceof Caller.User user
+                            && get.getName().equals(user.name())
+                            && accounts.users().containsKey(user.name());
+            case AuthRoleGetRequest get ->
+                    caller instanceof Caller.User user
+                            && accounts.hasRole(user.name(), get.getRole());
+            case ChangeMembersRequest change ->
+                    change.hasAdd()
+                            && change.getRemove().isEmpty()
+                            && access.admitsAnnouncedNodes()
+                            && isAnnounced(change.getAdd());
+            default -> false;
+        };
+    }
+
+    private boolean isAnnounced(NewMember member) {
+        return gateway.members().list().stream()
+                .filter(known -> known.member() == null && known.number() == member.getId())
+                .flatMap(known -> known.peerUrls().stream())
+                .anyMatch(url -> url.endsWith("://" + member.getRaftAddress()));
     }
 
     /// A call whose requests are checked one by one. The guard may respond in place of the service.
     private final class Guarded<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
-        private final Caller caller;
-        private final boolean needsAdministrator;
+        private final Credentials credentials;
+        private final Right right;
 
-        /// Whether the call began before auth was enabled. As in etcd, such a stream may keep
-        /// renewing its leases.
-        private final boolean wasOpen = !accountStore.now().isOn();
+        /// Whether the call was admitted before auth was enabled. As in etcd, such a stream may
+        /// keep renewing its leases.
+        private final boolean wasOpen;
 
         /// Guarded by `this`, as is sending, because a watch responds from other threads.
         private boolean hasHeaders;
 
         private boolean isRefused;
 
-        /// The accounts that the latest request was checked against. Written by the event loop or a
-        /// storage thread.
-        private volatile Accounts checkedBy = Accounts.NONE;
+        /// The caller as of the latest request. Written by the event loop or a storage thread.
+        private volatile Caller caller;
 
-        Guarded(ServerCall<Q, A> call, Metadata headers, boolean needsAdministrator) {
+        Guarded(ServerCall<Q, A> call, Credentials credentials, Right right, boolean wasOpen) {
             super(call);
-            this.caller =
-                    Caller.of(authenticators, accountStore.tokens(), call.getAttributes(), headers);
-            this.needsAdministrator = needsAdministrator;
+            this.credentials = credentials;
+            this.right = right;
+            this.wasOpen = wasOpen;
+            this.caller = new Caller.Anonymous(credentials);
         }
 
-        private void check(Object request, LeaseKeys leases, boolean mayBlock)
-                throws Rejection, WouldBlock {
-            var accounts = needsAdministrator ? accountStore.local() : accountStore.now();
-            checkedBy = accounts;
-            if (needsAdministrator) {
-                administrators.require(accounts, caller, request, mayBlock);
-            } else if (accounts.isOn() && !(wasOpen && request instanceof LeaseKeepAliveRequest)) {
-                AccessRules.check(accounts, caller.user(accounts), request, leases);
+        /// Returns why a request is refused; null if it is permitted.
+        private @Nullable Status check(Object request, LeaseKeys leases, boolean mayBlock)
+                throws WouldBlock {
+            if (wasOpen && request instanceof LeaseKeepAliveRequest && accountStore.now().isOn()) {
+                return null;
+            }
+            if (!mayBlock && access.mayBlock(right)) {
+                throw new WouldBlock();
+            }
+            var current = access.identify(credentials);
+            caller = current;
+            var refusal = access.refusal(current, right);
+            if (refusal != null) {
+                return isExempt(current, request) ? null : status(refusal, request);
+            }
+            var user = right == Right.KEYS ? access.limitedUser(current) : null;
+            try {
+                if (user != null) {
+                    AccessRules.check(accountStore.now(), user, request, leases);
+                }
+                return null;
+            } catch (Rejection e) {
+                return e.error().status();
             }
         }
 
@@ -177,17 +231,19 @@ final class AccessGuard implements ServerInterceptor {
             @Override
             public void onMessage(Q request) {
                 try {
-                    check(request, LeaseKeys.inMemory(gateway.store()), false);
-                    pass(request);
-                } catch (Rejection e) {
-                    refuse(request, e.error().status());
+                    var objection = check(request, LeaseKeys.inMemory(gateway.store()), false);
+                    if (objection == null) {
+                        pass(request);
+                    } else {
+                        refuse(request, objection);
+                    }
                 } catch (WouldBlock e) {
                     checkElsewhere(request);
                 }
             }
 
             private void pass(Q request) {
-                if (needsAdministrator
+                if (right.isAudited()
                         && !getMethodDescriptor().getFullMethodName().equals(POLLED)) {
                     auditCall((Message) request);
                 }
@@ -216,10 +272,7 @@ final class AccessGuard implements ServerInterceptor {
 
             private @Nullable Status objection(Q request) {
                 try (var view = gateway.store().openReadView()) {
-                    check(request, LeaseKeys.of(view), true);
-                    return null;
-                } catch (Rejection e) {
-                    return e.error().status();
+                    return check(request, LeaseKeys.of(view), true);
                 } catch (WouldBlock | RuntimeException e) {
                     LOG.warn("it cannot be found out what a user may do", e);
                     return EtcdError.INTERNAL.status();
@@ -259,7 +312,8 @@ final class AccessGuard implements ServerInterceptor {
                             what.append(' ').append(Audit.quoted(text(field.getName(), value)));
                         }
                     });
-            Audit.change(caller.auditName(checkedBy), caller.origin().host(), what.toString());
+            var name = caller.name();
+            Audit.change(name.isEmpty() ? null : name, credentials.host(), what.toString());
         }
 
         /// Ids of members are hexadecimal, as etcdctl prints them.
@@ -273,7 +327,7 @@ final class AccessGuard implements ServerInterceptor {
 
         /// Refuses a request. A watch stream stays open, and only the refused watch is not created.
         private void refuse(Q request, Status why) {
-            auditRefusal(this, caller.auditName(checkedBy), caller, why);
+            auditRefusal(this, caller, why);
             if (request instanceof WatchRequest) {
                 @SuppressWarnings("unchecked") // What such requests are answered with.
                 var answer = (A) refusal(why);

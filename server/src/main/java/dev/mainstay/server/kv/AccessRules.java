@@ -1,7 +1,6 @@
 package dev.mainstay.server.kv;
 
 import com.google.protobuf.ByteString;
-import dev.mainstay.client.proto.AlarmRequest;
 import dev.mainstay.client.proto.CampaignRequest;
 import dev.mainstay.client.proto.CommitRequest;
 import dev.mainstay.client.proto.DefragmentRequest;
@@ -16,8 +15,6 @@ import dev.mainstay.client.proto.LeaseLeasesRequest;
 import dev.mainstay.client.proto.LeaseRevokeRequest;
 import dev.mainstay.client.proto.LeaseTimeToLiveRequest;
 import dev.mainstay.client.proto.LockRequest;
-import dev.mainstay.client.proto.MemberListRequest;
-import dev.mainstay.client.proto.MembersRequest;
 import dev.mainstay.client.proto.OutcomeRequest;
 import dev.mainstay.client.proto.Permission;
 import dev.mainstay.client.proto.ProclaimRequest;
@@ -27,7 +24,6 @@ import dev.mainstay.client.proto.ReadRequest;
 import dev.mainstay.client.proto.RequestOp;
 import dev.mainstay.client.proto.ResignRequest;
 import dev.mainstay.client.proto.SnapshotRequest;
-import dev.mainstay.client.proto.StatusRequest;
 import dev.mainstay.client.proto.TxnRequest;
 import dev.mainstay.client.proto.UnlockRequest;
 import dev.mainstay.client.proto.WatchRequest;
@@ -36,11 +32,9 @@ import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
-/// Checks one user's permissions for a request, by etcd's rules. Requests that etcd 3.4 serves to
-/// anybody, such as the member list, need at least an authenticated user. Requests not listed here
-/// need root.
+/// Checks one user's permissions for a request about keys, by etcd's rules. Requests not listed
+/// here need the role root.
 record AccessRules(Accounts accounts, String user, LeaseKeys leases) {
 
     private static final long LEASE_KEYS_BYTES_MAX = 64 << 20;
@@ -77,12 +71,8 @@ record AccessRules(Accounts accounts, String user, LeaseKeys leases) {
         }
     }
 
-    /// @param user null for an unauthenticated caller
-    static void check(Accounts accounts, @Nullable String user, Object request, LeaseKeys leases)
+    static void check(Accounts accounts, String user, Object request, LeaseKeys leases)
             throws Rejection, WouldBlock {
-        if (user == null) {
-            throw refusal(null, request);
-        }
         if (!accounts.isRoot(user)) {
             require(accounts.users().containsKey(user));
             new AccessRules(accounts, user, leases).check(request);
@@ -90,12 +80,11 @@ record AccessRules(Accounts accounts, String user, LeaseKeys leases) {
     }
 
     /// Returns the error with which etcd refuses this request.
-    static Rejection refusal(@Nullable String user, Object request) {
+    static EtcdError refusal(boolean isAnonymous, Object request) {
         if (maintains(request)) {
-            return new Rejection(
-                    user == null ? EtcdError.NOBODY_MAINTAINS : EtcdError.MAINTENANCE_DENIED);
+            return isAnonymous ? EtcdError.NOBODY_MAINTAINS : EtcdError.MAINTENANCE_DENIED;
         }
-        return new Rejection(user == null ? EtcdError.EMPTY_USER : EtcdError.PERMISSION_DENIED);
+        return isAnonymous ? EtcdError.EMPTY_USER : EtcdError.PERMISSION_DENIED;
     }
 
     private static boolean maintains(Object request) {
@@ -138,10 +127,6 @@ record AccessRules(Accounts accounts, String user, LeaseKeys leases) {
             case LeaseGrantRequest _,
                     LeaseKeepAliveRequest _,
                     LeaseLeasesRequest _,
-                    AlarmRequest _,
-                    StatusRequest _,
-                    MemberListRequest _,
-                    MembersRequest _,
                     OutcomeRequest _ -> {}
             default -> checkRecipe(request);
         }
@@ -156,7 +141,7 @@ record AccessRules(Accounts accounts, String user, LeaseKeys leases) {
             case ResignRequest resign -> lead(resign.getLeader());
             case LeaderRequest leader ->
                     require(Permission.Type.READ, LockRecipes.contenders(leader.getName()));
-            default -> throw refusal(user, request);
+            default -> throw new Rejection(EtcdError.PERMISSION_DENIED);
         }
     }
 

@@ -6,7 +6,7 @@ import dev.mainstay.client.proto.User;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Outcome;
 import dev.mainstay.server.gateway.Readiness;
-import dev.mainstay.server.security.Authenticators;
+import dev.mainstay.server.security.AccountDirectory.Account;
 import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.command.Command.PutSetting;
 import dev.mainstay.statemachine.command.Verdict;
@@ -19,7 +19,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ArrayBlockingQueue;
 import org.jspecify.annotations.Nullable;
@@ -93,18 +92,23 @@ final class AccountStore {
         return cached().accounts;
     }
 
-    /// Returns whether TLS or passwords are in use, in which case administration needs an
-    /// administrator.
-    boolean isProtected(Authenticators authenticators) {
-        return authenticators.tls() != null || cached().joint.hasPasswords();
+    MergedAccounts merged() {
+        return cached().joint;
     }
 
-    /// The names of SQL's superusers that may log in.
-    List<String> superusers() {
-        return cached().joint.sql().entrySet().stream()
-                .filter(role -> role.getValue().isSuperuser() && role.getValue().canLogin())
-                .map(Map.Entry::getKey)
-                .toList();
+    /// Returns null unless the name is a user of this API, or a SQL role that may log in.
+    @Nullable Account account(String name) {
+        var known = cached();
+        var user = known.accounts.users().get(name);
+        var role = known.joint.sql().get(name);
+        var roles = user == null ? List.<String>of() : user.getRolesList();
+        boolean hasPermissions = known.accounts.hasPermissions(name);
+        if (role == null || !role.canLogin()) {
+            return user == null ? null : new Account(false, false, roles, hasPermissions);
+        }
+        boolean hasSqlPassword =
+                user != null && user.getPassword().toStringUtf8().equals(role.secret());
+        return new Account(role.isSuperuser(), hasSqlPassword, roles, hasPermissions);
     }
 
     private CachedAccounts cached() {

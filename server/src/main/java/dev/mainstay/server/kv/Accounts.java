@@ -68,6 +68,10 @@ record Accounts(
         return found != null && found.getRolesList().contains(role);
     }
 
+    boolean hasPermissions(String user) {
+        return rolesOf(user).stream().anyMatch(role -> role.getKeyPermissionCount() > 0);
+    }
+
     /// Whether the user's roles together cover the range.
     boolean permits(String user, KeyRange range, Permission.Type type) {
         if (isRoot(user)) {

@@ -75,10 +75,6 @@ enum EtcdError {
                     + " first"),
 
     PERMISSION_DENIED(Status.Code.PERMISSION_DENIED, "etcdserver: permission denied"),
-    ADMINISTRATOR_NEEDED(
-            Status.Code.PERMISSION_DENIED,
-            "etcdserver: permission denied: this needs an administrator, such as a superuser of SQL"
-                    + " (--user) or a certificate for root"),
     INVALID_TOKEN(Status.Code.UNAUTHENTICATED, "etcdserver: invalid auth token"),
     // etcd's maintenance calls report these auth failures as plain Go errors.
     NOBODY_MAINTAINS(Status.Code.UNKNOWN, "auth: user name is empty"),

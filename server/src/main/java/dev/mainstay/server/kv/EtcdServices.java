@@ -2,8 +2,9 @@ package dev.mainstay.server.kv;
 
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.gateway.Gateway;
+import dev.mainstay.server.security.AccessControl;
 import dev.mainstay.server.security.Authenticators;
-import dev.mainstay.server.security.MonitorAccess;
+import dev.mainstay.server.security.LoginThrottle;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
@@ -18,8 +19,8 @@ public final class EtcdServices {
     private static final int MESSAGE_OVERHEAD_BYTES = 512 * 1024;
 
     private final AccountStore accountStore;
-    private final AccessGuard access;
-    private final AccountMonitors monitors;
+    private final AccessControl access;
+    private final AccessGuard guard;
     private final ResponseBudget answers = new ResponseBudget();
     private final Gateway gateway;
     private final LeaderRequired leaderRequired;
@@ -42,9 +43,11 @@ public final class EtcdServices {
         this.limits = limits;
         this.gateway = gateway;
         this.accountStore = new AccountStore(gateway, sql, limits.requestTimeout());
-        var passwordChecks = new PasswordChecks(accountStore, authenticators.throttle());
-        this.access = new AccessGuard(accountStore, gateway, authenticators);
-        this.monitors = new AccountMonitors(accountStore, passwordChecks, authenticators);
+        var throttle = new LoginThrottle();
+        var passwordChecks = new PasswordChecks(accountStore, throttle);
+        var directory = new StoredAccountDirectory(accountStore, passwordChecks);
+        this.access = new AccessControl(authenticators, directory, throttle);
+        this.guard = new AccessGuard(access, accountStore, gateway);
         this.services =
                 services(
                         gateway,
@@ -93,7 +96,7 @@ public final class EtcdServices {
     /// elsewhere.
     public ServerServiceDefinition guarded(BindableService service) {
         // These run after the size limit, which works on the raw bytes.
-        var checked = ServerInterceptors.intercept(service.bindService(), learnerLimits, access);
+        var checked = ServerInterceptors.intercept(service.bindService(), learnerLimits, guard);
         var limited = new MessageLimit(messageBytesMax()).wrap(checked);
         return ServerInterceptors.intercept(
                 limited, leaderRequired, divergence, answers, minimumLsn);
@@ -101,7 +104,7 @@ public final class EtcdServices {
 
     /// Wraps a service that is not etcd's in the access check.
     public ServerServiceDefinition authorized(ServerServiceDefinition service) {
-        return ServerInterceptors.intercept(service, access);
+        return ServerInterceptors.intercept(service, guard);
     }
 
     /// Wraps a service so that it refuses calls while this member's state has diverged.
@@ -109,13 +112,9 @@ public final class EtcdServices {
         return ServerInterceptors.intercept(service, divergence);
     }
 
-    /// Returns whether `auth enable` is in force.
-    public boolean isAuthEnabled() {
-        return accountStore.now().isOn();
-    }
-
-    public MonitorAccess monitors() {
-        return monitors;
+    /// Returns the node's access control, which knows this API's accounts.
+    public AccessControl access() {
+        return access;
     }
 
     /// On the leader, creates missing SQL roles for users, and the token key. Call this

@@ -15,7 +15,7 @@
 ///   [SnapshotStream].
 /// - Users: [AuthService], [Accounts], [AccountStore], [MergedAccounts], [RoleLink], [SqlUsers],
 ///   [UserChanges], [PasswordChecks], [AuthTokens].
-/// - Permissions: [AccessGuard], [AccessRules], [AdministratorCheck], [AccountMonitors], [Caller].
+/// - Permissions: [AccessGuard], [AccessRules], [StoredAccountDirectory].
 /// - Other interceptors: [MessageLimit], [MinimumLsn], [LeaderRequired], [LearnerLimits],
 ///   [DivergenceGuard], [OpenStreams], [ResponseBudget], [ResponseQueue].
 /// - Calls and errors: [UnaryReply], [WaitingCall], [CallDeadline], [EtcdError], [StoreError],

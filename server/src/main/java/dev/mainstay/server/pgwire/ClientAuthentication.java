@@ -1,6 +1,7 @@
 package dev.mainstay.server.pgwire;
 
-import dev.mainstay.server.security.LoginThrottle;
+import dev.mainstay.server.security.AccessControl;
+import dev.mainstay.server.security.OperatorKey;
 import dev.mainstay.server.security.ScramExchange;
 import dev.mainstay.server.security.ScramExchange.BindingFailure;
 import dev.mainstay.server.security.ScramExchange.Malformed;
@@ -16,8 +17,9 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /// Authenticates a client by the method of its `pg_hba.conf` rule: trust, password or certificate.
-/// PostgreSQL's counterpart is `auth.c`.
-final class ClientAuthentication {
+/// The node's [OperatorKey] serves as the password of any role. PostgreSQL's counterpart is
+/// `auth.c`.
+final class ClientAuthentication implements LoginRules.PasswordProof {
 
     private static final String API = "sql";
     private static final int OK = 0;
@@ -28,7 +30,10 @@ final class ClientAuthentication {
 
     private final MessageReader in;
     private final MessageWriter out;
-    private final LoginThrottle throttle;
+    private final AccessControl access;
+    private final Client client;
+    private final CatalogView catalog;
+    private boolean isOperator;
 
     /// The common name in the client's certificate.
     private final @Nullable String certificateName;
@@ -39,29 +44,27 @@ final class ClientAuthentication {
     ClientAuthentication(
             MessageReader in,
             MessageWriter out,
-            LoginThrottle throttle,
+            AccessControl access,
+            Client client,
+            CatalogView catalog,
             @Nullable String certificateName,
             byte @Nullable [] endPoint) {
         this.endPoint = endPoint;
         this.in = in;
         this.out = out;
-        this.throttle = throttle;
+        this.access = access;
+        this.client = client;
+        this.catalog = catalog;
         this.certificateName = certificateName;
     }
 
     /// Runs the authentication exchange, and returns the client's role.
     ///
     /// @param rule null if no rule matches the client
-    Role authenticate(Client client, @Nullable HbaRule rule, CatalogView catalog)
-            throws IOException {
-        var rules =
-                new LoginRules(
-                        certificateName,
-                        (matched, secret) ->
-                                matched.method().equals("password")
-                                        ? checkCleartextPassword(secret)
-                                        : checkScram(client.user(), secret, catalog));
-        var role = rules.admit(API, throttle, client, rule, catalog);
+    Role authenticate(@Nullable HbaRule rule) throws IOException {
+        var role =
+                new LoginRules(certificateName, this)
+                        .admit(API, access.throttle(), client, rule, catalog);
         out.begin('R').putInt(OK).finish();
         return role;
     }
@@ -77,15 +80,30 @@ final class ClientAuthentication {
                 + (rule.method().equals("cert") ? "CN=" + certificateName : user);
     }
 
-    private boolean checkScram(String user, @Nullable ScramSecret secret, CatalogView catalog)
-            throws IOException {
-        if (catalog.roles().stream().allMatch(any -> any.password() == null)) {
-            throw LoginRules.refused(
-                            "no role has a password yet, so only this node itself may connect")
-                    .withHint("Connect from the node itself and run ALTER ROLE ... PASSWORD.");
+    @Override
+    public boolean proves(HbaRule rule, @Nullable ScramSecret secret) throws IOException {
+        if (rule.method().equals("password")
+                ? checkCleartextPassword(secret)
+                : checkScram(secret)) {
+            return true;
         }
+        if (catalog.roles().stream().allMatch(any -> any.password() == null)) {
+            throw LoginRules.refused("no role has a password yet")
+                    .withHint(
+                            "Run mainstay psql --config FILE on a node, and there ALTER ROLE ..."
+                                + " PASSWORD.");
+        }
+        return false;
+    }
+
+    @Override
+    public String method(HbaRule rule) {
+        return isOperator ? OperatorKey.FILE : rule.method();
+    }
+
+    private boolean checkScram(@Nullable ScramSecret secret) throws IOException {
         try {
-            return exchange(user, secret);
+            return exchange(client.user(), secret);
         } catch (Malformed e) {
             throw SqlErrors.protocolViolation(String.valueOf(e.getMessage()));
         } catch (BindingFailure e) {
@@ -99,8 +117,9 @@ final class ClientAuthentication {
         out.flush();
         expectAnswer("password");
         var said = in.getText(Encoding.UTF8);
-
-        return secret != null && secret.matches(said);
+        var operator = access.operatorKey();
+        isOperator = operator != null && operator.matches(said);
+        return isOperator || (secret != null && secret.matches(said));
     }
 
     private boolean exchange(String user, @Nullable ScramSecret secret)
@@ -124,7 +143,13 @@ final class ClientAuthentication {
         answer(SASL_CONTINUE, scram.begin(Encoding.UTF8.decode(in.getBytes(length))));
         out.flush();
         expectAnswer("SASL");
-        var last = scram.finish(Encoding.UTF8.decode(in.rest()));
+        var proof = Encoding.UTF8.decode(in.rest());
+        var last = scram.finish(proof);
+        var operator = access.operatorKey();
+        if (last == null && operator != null) {
+            last = scram.finish(proof, operator);
+            isOperator = last != null;
+        }
         if (last == null) {
             return false;
         }

@@ -5,7 +5,6 @@ import dev.mainstay.server.security.LoginThrottle;
 import dev.mainstay.server.security.hba.HbaRule;
 import dev.mainstay.server.security.hba.HbaRule.Certificate;
 import dev.mainstay.server.security.hba.HbaRule.Client;
-import dev.mainstay.server.security.hba.HbaRules;
 import dev.mainstay.sql.access.ScramSecret;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CatalogView.Role;
@@ -25,6 +24,11 @@ public record LoginRules(@Nullable String certificateName, PasswordProof proof) 
     public interface PasswordProof {
         /// @param secret null if the role has no valid password
         boolean proves(HbaRule rule, @Nullable ScramSecret secret) throws IOException;
+
+        /// Returns how the client has proven its name, for the audit log.
+        default String method(HbaRule rule) {
+            return rule.method();
+        }
     }
 
     /// Like [#verify], but audits the attempt, and delays the answer to a wrong password.
@@ -38,7 +42,7 @@ public record LoginRules(@Nullable String certificateName, PasswordProof proof) 
         var from = client.address().getHostAddress();
         try {
             var role = verify(client, rule, catalog);
-            throttle.succeeded(api, client.user(), from, rule == null ? "" : rule.method());
+            throttle.succeeded(api, client.user(), from, rule == null ? "" : proof.method(rule));
             return role;
         } catch (SqlException e) {
             var why = String.valueOf(e.getMessage());
@@ -94,15 +98,6 @@ public record LoginRules(@Nullable String certificateName, PasswordProof proof) 
             throw refused("role \"" + client.user() + "\" has changed: sign on again");
         }
         return role;
-    }
-
-    /// Replaces a rule that asks for no proof at all by one that asks for a password.
-    public static @Nullable HbaRule withoutTrust(@Nullable HbaRule rule) {
-        boolean isTrust =
-                rule != null
-                        && rule.method().equals("trust")
-                        && rule.certificate() == Certificate.NONE;
-        return isTrust ? HbaRules.PASSWORD : rule;
     }
 
     private static String described(Client client) {

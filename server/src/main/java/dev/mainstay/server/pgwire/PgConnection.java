@@ -236,10 +236,17 @@ final class PgConnection implements Runnable {
         var catalog = sessions.currentCatalog();
         var attempt = steps.client(catalog);
         var name = origin.certificateName();
-        var rule = port.rule(attempt);
+        var rule = port.access().sqlRule(attempt);
         var role =
-                new ClientAuthentication(in, out, port.throttle(), name, encryption.endPoint())
-                        .authenticate(attempt, rule, catalog);
+                new ClientAuthentication(
+                                in,
+                                out,
+                                port.access(),
+                                attempt,
+                                catalog,
+                                name,
+                                encryption.endPoint())
+                        .authenticate(rule);
         var login = steps.admitted(role, rule);
         in.allowLargeMessages();
         isAuthenticated = true;

@@ -1,12 +1,9 @@
 package dev.mainstay.server.pgwire;
 
 import dev.mainstay.consensus.ThrottledWarnings;
-import dev.mainstay.server.security.LoginThrottle;
+import dev.mainstay.server.security.AccessControl;
+import dev.mainstay.server.security.Authenticators;
 import dev.mainstay.server.security.Tls;
-import dev.mainstay.server.security.hba.HbaFile;
-import dev.mainstay.server.security.hba.HbaRule;
-import dev.mainstay.server.security.hba.HbaRule.Client;
-import dev.mainstay.server.security.hba.HbaRules;
 import dev.mainstay.server.telemetry.FileHandles;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.memory.SqlThreads;
@@ -123,39 +120,11 @@ public final class PgPort implements AutoCloseable {
 
     /// How clients are authenticated.
     ///
-    /// @param isLocal the addresses that are trusted and need no TLS; all others need a password
-    /// @param tls null if TLS is off
-    /// @param isTlsRequired whether clients that are not local need TLS
-    /// @param file the rules that replace `isLocal` for authentication, but not for TLS; null if
-    ///   there are none
-    public record AuthConfig(
-            Predicate<InetAddress> isLocal,
-            @Nullable Tls tls,
-            boolean isTlsRequired,
-            @Nullable HbaFile file,
-            LoginThrottle throttle) {
+    /// @param needsTls the addresses whose clients must use TLS
+    public record AuthConfig(AccessControl access, Predicate<InetAddress> needsTls) {
 
-        static final AuthConfig PLAIN = new AuthConfig(InetAddress::isLoopbackAddress, null, false);
-
-        AuthConfig(Predicate<InetAddress> isLocal, @Nullable Tls tls, boolean isTlsRequired) {
-            this(isLocal, tls, isTlsRequired, null, new LoginThrottle());
-        }
-
-        public static AuthConfig of(
-                @Nullable Tls tls,
-                boolean isTlsRequired,
-                @Nullable HbaFile file,
-                LoginThrottle throttle) {
-            return new AuthConfig(PLAIN.isLocal, tls, isTlsRequired, file, throttle);
-        }
-
-        /// Returns the rule for a client; null if none matches.
-        private @Nullable HbaRule rule(Client client) {
-            if (file != null) {
-                return file.rules().find(client);
-            }
-            return isLocal.test(client.address()) ? HbaRules.TRUST : HbaRules.PASSWORD;
-        }
+        static final AuthConfig PLAIN =
+                new AuthConfig(AccessControl.of(Authenticators.LOCAL), _ -> false);
     }
 
     public static PgPort open(
@@ -353,28 +322,24 @@ public final class PgPort implements AutoCloseable {
         leaderWait.run();
     }
 
-    public @Nullable HbaRule rule(Client client) {
-        return auth.rule(client);
-    }
-
-    public LoginThrottle throttle() {
-        return auth.throttle;
+    public AccessControl access() {
+        return auth.access;
     }
 
     /// Closes connections whose client certificate is no longer trusted. Called periodically.
     public void closeUntrusted() {
-        var tls = auth.tls;
+        var tls = tls();
         if (tls != null) {
             connections.forEach(connection -> connection.closeIfUntrusted(tls));
         }
     }
 
     @Nullable Tls tls() {
-        return auth.tls;
+        return auth.access.tls();
     }
 
     boolean wantsTls(InetAddress address) {
-        return auth.tls != null && auth.isTlsRequired && !auth.isLocal.test(address);
+        return auth.needsTls.test(address);
     }
 
     void remember(int processId, CancelKey key) {

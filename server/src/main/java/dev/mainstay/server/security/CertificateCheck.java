@@ -122,7 +122,7 @@ final class CertificateCheck {
             found.put(Defect.UNKNOWN_ISSUER, own + " has no chain to an authority of the members");
         }
         try {
-            if (!isFor(host)) {
+            if (!isFor(chain, host)) {
                 found.put(Defect.WRONG_NAME, own + " is not for " + host);
             }
             // The JDK checks the rest, such as key usage and constraints. It names only the first
@@ -137,22 +137,26 @@ final class CertificateCheck {
         }
     }
 
-    /// Matches a host as HTTPS does (RFC 2818).
-    private boolean isFor(String host) throws CertificateException {
+    /// Matches a host as HTTPS does (RFC 2818). Returns whether a chain's first certificate names a
+    /// host.
+    static boolean isFor(X509Certificate[] chain, String host) throws CertificateException {
         try {
             var address = InetAddress.ofLiteral(host);
-            return names(IP_ADDRESS).stream().map(InetAddress::ofLiteral).anyMatch(address::equals);
+            return names(chain, IP_ADDRESS).stream()
+                    .map(InetAddress::ofLiteral)
+                    .anyMatch(address::equals);
         } catch (IllegalArgumentException _) {
             var bare = host.replaceFirst("\\.$", "");
             var wildcard = bare.replaceFirst("^[^.]+\\.", "*.");
-            var names = names(DNS_NAME);
+            var names = names(chain, DNS_NAME);
             return (names.isEmpty() ? Stream.ofNullable(Tls.commonName(chain)) : names.stream())
                     .anyMatch(
                             name -> bare.equalsIgnoreCase(name) || wildcard.equalsIgnoreCase(name));
         }
     }
 
-    private List<String> names(int type) throws CertificateException {
+    private static List<String> names(X509Certificate[] chain, int type)
+            throws CertificateException {
         var all = chain[0].getSubjectAlternativeNames();
         return all == null
                 ? List.of()

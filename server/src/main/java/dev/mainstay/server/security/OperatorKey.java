@@ -17,7 +17,11 @@ public final class OperatorKey {
     /// The request header that carries the key, in gRPC and HTTP.
     public static final String HEADER = "mainstay-operator";
 
-    private static final String FILE = "operator.key";
+    public static final String FILE = "operator.key";
+
+    /// The key as a password file of libpq, for this node's SQL port on loopback.
+    private static final String PASSWORD_FILE = "operator.pgpass";
+
     private static final int BYTES = 32;
 
     private final byte[] key;
@@ -26,11 +30,14 @@ public final class OperatorKey {
         this.key = key.getBytes(StandardCharsets.US_ASCII);
     }
 
-    public static OperatorKey create(Path directory) throws IOException {
+    public static OperatorKey create(Path directory, int sqlPort) throws IOException {
         var random = new byte[BYTES];
         new SecureRandom().nextBytes(random);
         var key = HexFormat.of().formatHex(random);
         PrivateFiles.replace(directory.resolve(FILE), key);
+        PrivateFiles.replace(
+                directory.resolve(PASSWORD_FILE),
+                "127.0.0.1:%1$d:*:*:%2$s\nlocalhost:%1$d:*:*:%2$s\n".formatted(sqlPort, key));
         return new OperatorKey(key);
     }
 
@@ -41,6 +48,10 @@ public final class OperatorKey {
         } catch (IOException e) {
             return Optional.empty();
         }
+    }
+
+    String text() {
+        return new String(key, StandardCharsets.US_ASCII);
     }
 
     public boolean matches(@Nullable String candidate) {

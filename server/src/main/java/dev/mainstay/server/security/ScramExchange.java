@@ -139,6 +139,20 @@ public final class ScramExchange {
     /// Checks the client's proof, and returns the server's final message; null if the password is
     /// wrong.
     public @Nullable String finish(String clientFinal) throws Malformed, BindingFailure {
+        var answer = finish(clientFinal, secret);
+        return isMock ? null : answer;
+    }
+
+    /// Like [#finish(String)], for a client whose password may be the operator's key. The client
+    /// has salted that key as the role's own password is salted.
+    public @Nullable String finish(String clientFinal, OperatorKey key)
+            throws Malformed, BindingFailure {
+        return finish(
+                clientFinal, ScramSecret.derive(key.text(), secret.salt(), secret.iterations()));
+    }
+
+    private @Nullable String finish(String clientFinal, ScramSecret expected)
+            throws Malformed, BindingFailure {
         int proofAt = clientFinal.lastIndexOf(",p=");
         if (proofAt < 0) {
             throw new Malformed("malformed SCRAM message");
@@ -163,8 +177,8 @@ public final class ScramExchange {
         }
         var authMessage =
                 clientFirstBare + ',' + serverFirst + ',' + clientFinal.substring(0, proofAt);
-        return secret.acceptsProof(proof, authMessage) && !isMock
-                ? "v=" + Base64.getEncoder().encodeToString(secret.serverSignature(authMessage))
+        return expected.acceptsProof(proof, authMessage)
+                ? "v=" + Base64.getEncoder().encodeToString(expected.serverSignature(authMessage))
                 : null;
     }
 

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
@@ -104,12 +105,34 @@ public final class Tls {
     /// Volatile: written by [#review].
     private volatile List<String> warnings = List.of();
 
+    /// Volatile: written under the monitor of this object.
+    private volatile boolean isAuthorityShared;
+
+    /// Volatile: written by the thread that starts the node.
+    private volatile Supplier<List<String>> memberHosts = List::of;
+
     private record Own(List<X509Certificate> chain, X509ExtendedKeyManager keys) {}
 
     private record Authorities(List<X509Certificate> members, List<X509Certificate> clients) {
 
         List<X509Certificate> all() {
             return Stream.concat(members.stream(), clients.stream()).toList();
+        }
+
+        /// Returns whether an authority of the members also vouches for clients.
+        boolean areShared() {
+            return clients.stream()
+                    .anyMatch(client ->
+                            members.stream()
+                                    .anyMatch(member ->
+                                            member.getSubjectX500Principal()
+                                                            .equals(
+                                                                    client
+                                                                            .getSubjectX500Principal())
+                                                    || member.getSubjectX500Principal()
+                                                            .equals(
+                                                                    client
+                                                                            .getIssuerX500Principal())));
         }
     }
 
@@ -138,6 +161,7 @@ public final class Tls {
         this.times = files.times();
         content = read(files, readOwn(files));
         expiry = content.check().expiry();
+        isAuthorityShared = content.authorities.areShared();
         keys = new ReloadableKeyManager(content.own.keys);
         trust = new ReloadableTrustManager(content.trustIn(content.authorities.all()));
         memberTrust = new ReloadableTrustManager(content.trustIn(content.authorities.members));
@@ -279,6 +303,7 @@ public final class Tls {
         memberTrust.change(next.trustIn(next.authorities.members));
         keys.change(next.own.keys);
         content = next;
+        isAuthorityShared = next.authorities.areShared();
         expiry = check.expiry();
     }
 
@@ -333,10 +358,10 @@ public final class Tls {
         return memberTrust;
     }
 
-    /// Returns whether members have an authority of their own, which distinguishes them from
-    /// clients.
-    public boolean hasMemberAuthority() {
-        return files.memberCa != null;
+    /// Sets the hosts whose certificates are members', for a node whose members and clients share
+    /// an authority. The supplier must not block.
+    public void knowMembers(Supplier<List<String>> hosts) {
+        memberHosts = hosts;
     }
 
     /// Returns whether clients must present a certificate unless they authenticate otherwise.
@@ -364,11 +389,21 @@ public final class Tls {
         return isTrusted(chain, trust);
     }
 
-    /// Returns whether a chain belongs to a member. If one authority signs for both, a client-only
-    /// certificate does not.
+    /// Returns whether a chain belongs to a member. If one authority signs for members and clients,
+    /// only the host that the certificate names can tell them apart.
     public boolean isMember(X509Certificate[] chain) {
-        return (hasMemberAuthority() || allows(chain[0], SERVER_AUTH))
-                && isTrusted(chain, memberTrust);
+        try {
+            if (!allows(chain[0], SERVER_AUTH)) {
+                return false;
+            }
+            boolean isNamed = !isAuthorityShared;
+            for (var known : isNamed ? List.<String>of() : memberHosts.get()) {
+                isNamed |= CertificateCheck.isFor(chain, known);
+            }
+            return isNamed && isTrusted(chain, memberTrust);
+        } catch (CertificateException e) {
+            return false;
+        }
     }
 
     static boolean allows(X509Certificate certificate, String use) {

@@ -3,7 +3,7 @@
 /// - Passwords: [ScramExchange] (RFC 5802 and 7677), [LoginThrottle].
 /// - TLS: [Tls], [PemFiles], [Revocations].
 /// - The cluster's own authority: [CertificateAuthority], [CertificateIssuer], [JoinToken].
-/// - Who may call what: [Privilege], [Authenticators], [OperatorKey].
+/// - Who may call what: [AccessControl] turns [Credentials] into a [Caller], and grants a [Right].
 /// - The audit log: [Audit], [ThrottledAudit].
 @NullMarked
 package dev.mainstay.server.security;

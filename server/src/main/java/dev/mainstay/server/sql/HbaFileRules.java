@@ -1,21 +1,19 @@
 package dev.mainstay.server.sql;
 
-import dev.mainstay.server.security.hba.HbaFile;
+import dev.mainstay.server.security.AccessControl;
 import dev.mainstay.server.security.hba.HbaRule;
 import dev.mainstay.server.security.hba.HbaRule.Word;
-import dev.mainstay.server.security.hba.HbaRules;
 import dev.mainstay.sql.service.Cluster.HbaRuleRow;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// Converts the rules of `pg_hba.conf` to the rows of `pg_hba_file_rules`.
 final class HbaFileRules {
 
     private HbaFileRules() {}
 
-    /// @param file null if the default rules apply
-    static List<HbaRuleRow> of(@Nullable HbaFile file) {
-        var rules = file == null ? HbaRules.STANDARD : file.written();
+    static List<HbaRuleRow> of(AccessControl access) {
+        var file = access.hbaFile();
+        var rules = file == null ? access.defaultSqlRules() : file.written();
         return rules.rows().stream().map(row -> toRow(row, file != null)).toList();
     }
 

@@ -20,7 +20,7 @@ import dev.mainstay.server.job.Jobs;
 import dev.mainstay.server.pgwire.CancelForwarder;
 import dev.mainstay.server.pgwire.PasswordLogin;
 import dev.mainstay.server.pgwire.PgPort;
-import dev.mainstay.server.security.Authenticators;
+import dev.mainstay.server.security.AccessControl;
 import dev.mainstay.server.security.hba.HbaFile;
 import dev.mainstay.server.sql.commit.AsyncCommitTracker;
 import dev.mainstay.server.sql.commit.GatewayStore;
@@ -124,10 +124,10 @@ public final class SqlServer implements AutoCloseable {
             Identity identity,
             Gateway gateway,
             Dependencies dependencies,
-            Authenticators authenticators,
+            AccessControl access,
             SqlAccounts accounts)
             throws IOException {
-        var rules = authenticators.hbaFile();
+        var rules = access.hbaFile();
         var formats = new FormatGate(gateway);
         var asyncCommits =
                 new AsyncCommitTracker(gateway, identity.directory().resolve("promised"));
@@ -141,7 +141,7 @@ public final class SqlServer implements AutoCloseable {
         var eventLog = eventLog(identity, gateway, dependencies, leaders);
         var digestCheck = new DigestCheck(gateway, dependencies.renew);
         var log = new LogStatistics(dependencies.gauges, identity.entryDirectory(), store.times());
-        var local = describeNode(config, dependencies, rules);
+        var local = describeNode(config, dependencies, access);
         var cluster =
                 new NodeCluster(
                         gateway,
@@ -163,7 +163,7 @@ public final class SqlServer implements AutoCloseable {
                 service(dependencies, store, transactions, engine, requests::answer));
         accounts.open(sessions);
         var others = new CancelForwarder(gateway::membership, identity.member());
-        var port = openPort(config, sessions, authenticators, rules, others);
+        var port = openPort(config, sessions, access, others);
         var leaderWait = leaderWait(config, gateway, dependencies);
         store.watchLeader(leaderWait::isLed);
         port.setConnectionWaits(store::admit, leaderWait::await);
@@ -204,10 +204,10 @@ public final class SqlServer implements AutoCloseable {
     }
 
     private static NodeCluster.LocalNode describeNode(
-            NodeConfig config, Dependencies dependencies, @Nullable HbaFile rules) {
+            NodeConfig config, Dependencies dependencies, AccessControl access) {
         return new NodeCluster.LocalNode(
                 dependencies.archiver.service(),
-                () -> HbaFileRules.of(rules),
+                () -> HbaFileRules.of(access),
                 config.asPostgresSettings(),
                 () -> ConfiguredTls.joinOptions(config),
                 dependencies.clocks::problems);
@@ -255,22 +255,14 @@ public final class SqlServer implements AutoCloseable {
     }
 
     private static PgPort openPort(
-            NodeConfig config,
-            Sessions sessions,
-            Authenticators authenticators,
-            @Nullable HbaFile rules,
-            CancelForwarder others)
+            NodeConfig config, Sessions sessions, AccessControl access, CancelForwarder others)
             throws IOException {
         return PgPort.open(
                 config.listen().host(),
                 config.listen().sqlPort(),
                 sessions,
                 others,
-                PgPort.AuthConfig.of(
-                        authenticators.tls(),
-                        config.security().isTlsRequired() && !config.security().isSqlTlsOptional(),
-                        rules,
-                        authenticators.throttle()));
+                new PgPort.AuthConfig(access, config.security()::needsTlsForSql));
     }
 
     /// Adds the jobs that look after connections, and those that follow a change of leader.

@@ -169,7 +169,6 @@ public final class GrpcPort {
                         .workerEventLoopGroup(threads.loops())
                         .channelType(threads.serverChannel())
                         .directExecutor()
-                        .intercept(connections::admit)
                         .intercept(sameCluster)
                         .intercept(counter)
                         .addTransportFilter(connections)

@@ -1,16 +1,19 @@
 package dev.mainstay.server.trust;
 
+import com.google.common.net.HostAndPort;
 import dev.mainstay.consensus.CannotStartException;
+import dev.mainstay.consensus.Membership;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.security.Authenticators;
 import dev.mainstay.server.security.CertificateAuthority;
 import dev.mainstay.server.security.JoinToken;
-import dev.mainstay.server.security.LoginThrottle;
 import dev.mainstay.server.security.OperatorKey;
 import dev.mainstay.server.security.Tls;
 import dev.mainstay.server.security.hba.HbaFile;
 import java.io.IOException;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -23,11 +26,22 @@ public final class ConfiguredTls {
             throws IOException {
         var rules = config.security().hbaFile();
         return new Authenticators(
-                new LoginThrottle(),
+                config.advertise().host(),
+                config.isReachable(),
                 tls,
                 config.security().isTlsRequired(),
-                OperatorKey.create(config.directory()),
+                OperatorKey.create(config.directory(), config.listen().sqlPort()),
                 rules == null ? null : HbaFile.open(rules));
+    }
+
+    /// Returns the hosts of this node, of the other members, and of `security.tls.member_hosts`.
+    public static List<String> memberHosts(NodeConfig config, Membership membership) {
+        var hosts = new ArrayList<>(config.security().memberHosts());
+        hosts.add(config.advertise().host());
+        for (var member : membership.members()) {
+            hosts.add(HostAndPort.fromString(member.raftAddress()).getHost());
+        }
+        return hosts;
     }
 
     /// Returns whether the node's certificates come from the cluster's own authority.

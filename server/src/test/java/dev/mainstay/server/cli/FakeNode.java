@@ -11,7 +11,8 @@ import dev.mainstay.server.cli.start.BootstrapOptions;
 import dev.mainstay.server.cli.start.NodeStarter;
 import dev.mainstay.server.cli.start.StartRefused;
 import dev.mainstay.server.config.NodeConfig;
-import dev.mainstay.server.security.MonitorAccess;
+import dev.mainstay.server.security.AccessControl;
+import dev.mainstay.server.security.Authenticators;
 import dev.mainstay.server.telemetry.Metrics;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -78,7 +79,10 @@ public final class FakeNode implements NodeStarter {
         boolean leads = self.name().equals("n0");
         gateway.become(leads ? Role.LEADER : Role.FOLLOWER, leads, leader(members), 9);
         HttpPort.open(
-                config, gateway, new Metrics(), new HttpPort.Security(MonitorAccess.ANYBODY, null));
+                config,
+                gateway,
+                new Metrics(),
+                new HttpPort.Security(AccessControl.of(Authenticators.LOCAL), null));
         return self;
     }
 

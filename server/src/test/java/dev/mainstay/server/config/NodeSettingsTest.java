@@ -60,6 +60,7 @@ class NodeSettingsTest {
                         Map.entry("security.tls.key", "node.key"),
                         Map.entry("security.tls.client_ca", "ca.crt"),
                         Map.entry("security.tls.member_ca", "members.crt"),
+                        Map.entry("security.tls.member_hosts", "db4,db5"),
                         Map.entry("security.tls.revoked", "revoked.crl"),
                         Map.entry("security.tls.http", "true"),
                         Map.entry("security.insecure", "true"),

@@ -175,7 +175,7 @@ class AuthServiceTest {
                             error(() ->
                                     ClientCalls.blockingUnaryCall(
                                             channel, method, CallOptions.DEFAULT, range("a", ""))))
-                    .isEqualTo("7 nobody is permitted to call this method");
+                    .isEqualTo(DENIED + ": nobody is permitted to call this method");
         } finally {
             channel.shutdownNow();
             server.shutdownNow();

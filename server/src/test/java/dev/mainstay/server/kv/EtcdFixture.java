@@ -23,9 +23,8 @@ import dev.mainstay.server.kv.json.JsonGateway;
 import dev.mainstay.server.kv.json.PortUnification;
 import dev.mainstay.server.kv.watch.WatchService;
 import dev.mainstay.server.kv.watch.WatchSettings;
+import dev.mainstay.server.security.AccessControl;
 import dev.mainstay.server.security.Authenticators;
-import dev.mainstay.server.security.LoginThrottle;
-import dev.mainstay.server.security.MonitorAccess;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -65,7 +64,7 @@ final class EtcdFixture implements AutoCloseable {
                     () ->
                             new SnapshotSource.SnapshotFile(
                                     Files.write(Files.createTempFile("made", ".db"), SNAPSHOT), 52),
-                    new Authenticators(new LoginThrottle(), null, true, null, null));
+                    Authenticators.LOCAL);
     private final WatchService watches = new WatchService(gateway, WatchSettings.DEFAULT, _ -> {});
     private final Server server;
     final ManagedChannel channel;
@@ -80,7 +79,12 @@ final class EtcdFixture implements AutoCloseable {
         builder.addService(services.authorized(watches.bindService()));
         PortUnification.configure(
                 builder,
-                new JsonGateway(new NoServices(), gateway, () -> "", 1, MonitorAccess.ANYBODY),
+                new JsonGateway(
+                        new NoServices(),
+                        gateway,
+                        () -> "",
+                        1,
+                        AccessControl.of(Authenticators.LOCAL)),
                 () -> false,
                 () -> null);
         try {

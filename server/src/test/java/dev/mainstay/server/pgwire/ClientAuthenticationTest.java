@@ -3,11 +3,15 @@ package dev.mainstay.server.pgwire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.mainstay.server.security.AccessControl;
+import dev.mainstay.server.security.Authenticators;
+import dev.mainstay.server.security.OperatorKey;
 import dev.mainstay.sql.session.Sessions;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -15,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.ds.PGSimpleDataSource;
 
 class ClientAuthenticationTest {
@@ -22,13 +27,16 @@ class ClientAuthenticationTest {
     private static final int LIMIT = 8;
 
     private final Sessions sessions = DevServer.sessions(LIMIT);
+    @TempDir private Path folder;
     private PgPort trusting;
     private PgPort asking;
 
     @BeforeEach
     void open() throws IOException {
         trusting = PgPort.open("127.0.0.1", 0, sessions, (node, process, key) -> {});
-        var auth = new PgPort.AuthConfig(_ -> false, null, false);
+        var reachable =
+                new Authenticators("db1", true, null, true, OperatorKey.create(folder, 0), null);
+        var auth = new PgPort.AuthConfig(AccessControl.of(reachable), _ -> false);
         asking = PgPort.open("127.0.0.1", 0, sessions, (node, process, key) -> {}, auth);
     }
 
@@ -60,6 +68,21 @@ class ClientAuthenticationTest {
                 .hasMessageContaining("no role has a password yet")
                 .extracting(ClientAuthenticationTest::state)
                 .isEqualTo("28000");
+    }
+
+    @Test
+    void theOperatorsKey_isThePasswordOfEveryRoleThatMayLogIn() throws SQLException {
+        var key = OperatorKey.read(folder).orElseThrow();
+        try (var connection = connect(asking, "postgres", key)) {
+            Clients.answer(connection, "create role alice login password 'own'; create role staff");
+        }
+        try (var connection = connect(asking, "alice", key)) {
+            assertThat(Clients.answer(connection, "select current_user")).isEqualTo("alice");
+        }
+        assertThatThrownBy(() -> connect(asking, "staff", key))
+                .hasMessageContaining("is not permitted to log in");
+        assertThatThrownBy(() -> connect(asking, "postgres", key.substring(1)))
+                .hasMessageContaining("password authentication failed");
     }
 
     @Test

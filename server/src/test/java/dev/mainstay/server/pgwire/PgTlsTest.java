@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.client.jdbc.MainstayDataSource;
-import dev.mainstay.server.security.LoginThrottle;
+import dev.mainstay.server.security.AccessControl;
+import dev.mainstay.server.security.Authenticators;
 import dev.mainstay.server.security.OwnAuthority;
 import dev.mainstay.server.security.Tls;
 import dev.mainstay.sql.session.Sessions;
@@ -37,12 +38,17 @@ class PgTlsTest {
     void open() throws IOException, SQLException {
         ours = new OwnAuthority(folder);
         tls = Tls.open(ours.first());
-        near = open(PgPort.AuthConfig.of(tls, true, null, new LoginThrottle()));
-        far = open(new PgPort.AuthConfig(_ -> false, tls, true));
+        near = open(auth(false));
+        far = open(auth(true));
         try (var connection = connect(near, "disable", "");
                 var statement = connection.createStatement()) {
             statement.execute("alter role postgres password 'open'");
         }
+    }
+
+    private PgPort.AuthConfig auth(boolean isFar) {
+        var node = new Authenticators("db1", isFar, tls, true, null, null);
+        return new PgPort.AuthConfig(AccessControl.of(node), _ -> isFar);
     }
 
     private PgPort open(PgPort.AuthConfig auth) throws IOException {

@@ -9,6 +9,7 @@ import java.nio.file.attribute.FileTime;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
@@ -66,6 +67,30 @@ class CertificateCheckTest {
     }
 
     @Test
+    void underOneAuthority_onlyTheCertificateOfAMembersHost_isAMembers() throws IOException {
+        var ca = new Certificates(folder);
+        var node = issueFor(ca, "node", "db1.example");
+        var twice =
+                new Tls.Pems(
+                        node.certificate(),
+                        node.key(),
+                        node.clientCa(),
+                        node.clientCa(),
+                        null,
+                        null);
+        var peer = PemFiles.certificates(issueFor(ca, "peer", "db2.example").certificate());
+        var web = PemFiles.certificates(issueFor(ca, "web", "shop.example").certificate());
+        for (var files : List.of(node, twice)) {
+            var tls = open(files, "db1.example");
+            tls.knowMembers(() -> List.of("db1.example", "db2.example"));
+
+            assertThat(tls.isMember(peer.toArray(X509Certificate[]::new))).isTrue();
+            assertThat(tls.isTrusted(web.toArray(X509Certificate[]::new))).isTrue();
+            assertThat(tls.isMember(web.toArray(X509Certificate[]::new))).isFalse();
+        }
+    }
+
+    @Test
     void aCertificateThatPeersWouldRefuse_isNotAdopted() throws IOException {
         var ca = new Certificates(folder);
         var node = ca.issue("node");
@@ -98,6 +123,7 @@ class CertificateCheckTest {
 
         replace(ca.file("ca.crt"), folder.resolve("other/ca.crt"));
         assertThat(reload(tls)).contains("has refused", "no chain");
+        tls.knowMembers(() -> List.of("127.0.0.1"));
         assertThat(tls.isMember(Objects.requireNonNull(tls.keys().getCertificateChain("node"))))
                 .isTrue();
     }

@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.mainstay.server.condition.PortProbes;
 import dev.mainstay.server.kv.json.JsonGateway;
 import dev.mainstay.server.kv.watch.TestGateway;
-import dev.mainstay.server.security.MonitorAccess;
+import dev.mainstay.server.security.AccessControl;
+import dev.mainstay.server.security.Authenticators;
 import dev.mainstay.server.sql.grpc.SqlService;
 import dev.mainstay.server.telemetry.Metrics;
 import dev.mainstay.statemachine.feed.ChangeFeed;
@@ -230,7 +231,11 @@ class GrpcPortTest {
                 1 << 20,
                 channel ->
                         new JsonGateway(
-                                channel, gateway, () -> "", 1 << 20, MonitorAccess.ANYBODY));
+                                channel,
+                                gateway,
+                                () -> "",
+                                1 << 20,
+                                AccessControl.of(Authenticators.LOCAL)));
     }
 
     /// Answers nothing.

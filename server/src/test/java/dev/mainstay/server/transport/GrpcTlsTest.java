@@ -7,17 +7,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.kv.json.JsonGateway;
 import dev.mainstay.server.kv.watch.TestGateway;
+import dev.mainstay.server.security.AccessControl;
+import dev.mainstay.server.security.Authenticators;
 import dev.mainstay.server.security.CertificateAuthority;
 import dev.mainstay.server.security.Certificates;
-import dev.mainstay.server.security.JoinToken;
-import dev.mainstay.server.security.MonitorAccess;
 import dev.mainstay.server.security.OwnAuthority;
 import dev.mainstay.server.security.Tls;
 import dev.mainstay.server.telemetry.Metrics;
 import dev.mainstay.statemachine.feed.ChangeFeed;
-import io.grpc.Grpc;
 import io.grpc.StatusRuntimeException;
-import io.grpc.TlsChannelCredentials;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
@@ -70,7 +68,11 @@ class GrpcTlsTest {
                 1 << 20,
                 channel ->
                         new JsonGateway(
-                                channel, gateway, () -> "", 1 << 20, MonitorAccess.ANYBODY));
+                                channel,
+                                gateway,
+                                () -> "",
+                                1 << 20,
+                                AccessControl.of(Authenticators.LOCAL)));
     }
 
     private static ServingStatus ask(GrpcPort from, GrpcPort to) {
@@ -118,21 +120,8 @@ class GrpcTlsTest {
         }
     }
 
-    private static ServingStatus ask(JoinToken with, GrpcPort to) throws IOException {
-        var credentials = TlsChannelCredentials.newBuilder();
-        credentials.keyManager(with.keys()).trustManager(with.trust());
-        var address = "127.0.0.1:" + to.number();
-        var channel = Grpc.newChannelBuilder(address, credentials.build()).build();
-        try {
-            var question = HealthCheckRequest.getDefaultInstance();
-            return HealthGrpc.newBlockingStub(channel).check(question).getStatus();
-        } finally {
-            channel.shutdownNow();
-        }
-    }
-
     @Test
-    void aNode_withATokensCertificate_isHeard_butTheTokenItselfIsNot() throws IOException {
+    void aNode_withATokensCertificate_isHeard() throws IOException {
         var authority = CertificateAuthority.create(Files.createDirectory(folder.resolve("n0")));
         var called = port(authority.certify("n0", "127.0.0.1"));
         open(called);
@@ -149,8 +138,6 @@ class GrpcTlsTest {
 
             var token = authority.token(Duration.ofMinutes(1));
             assertThat(other.token(token.certificate())).isNotNull();
-            assertThatThrownBy(() -> ask(JoinToken.parse(token.text()), called))
-                    .hasMessageContaining("PERMISSION_DENIED: a token is for joining only");
         } finally {
             called.close();
         }

@@ -14,6 +14,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.BeforeAll;
@@ -44,7 +45,9 @@ class RaftTlsTest {
         var security =
                 new NodeConfig.Security(
                         files.certificate(), files.key(), files.clientCa(), true, true);
-        return new RaftTls(Tls.open(files), security, self, isSpokenByAll);
+        var tls = Tls.open(files);
+        tls.knowMembers(() -> List.of("127.0.0.1"));
+        return new RaftTls(tls, security, self, isSpokenByAll);
     }
 
     /// Returns the caller's first byte as the called side receives it. Closing early ends the

@@ -9,9 +9,12 @@ import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.gateway.Gateway;
-import dev.mainstay.server.security.MonitorAccess;
+import dev.mainstay.server.security.AccessControl;
+import dev.mainstay.server.security.Caller;
+import dev.mainstay.server.security.Credentials;
 import dev.mainstay.server.security.OperatorKey;
-import dev.mainstay.server.security.Privilege;
+import dev.mainstay.server.security.Refusal;
+import dev.mainstay.server.security.Right;
 import dev.mainstay.server.security.ThrottledAudit;
 import dev.mainstay.server.security.Tls;
 import dev.mainstay.server.telemetry.FileHandles;
@@ -21,6 +24,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import javax.net.ssl.SSLContext;
@@ -45,7 +49,7 @@ public final class HttpPort implements AutoCloseable {
     private final Gateway gateway;
     private final Metrics metrics;
     private final StatusPages pages;
-    private final HttpAccess access;
+    private final AccessControl access;
     private final ThrottledAudit audit = new ThrottledAudit();
 
     private HttpPort(NodeConfig config, Gateway gateway, Metrics metrics, Security security)
@@ -53,7 +57,7 @@ public final class HttpPort implements AutoCloseable {
         this.gateway = gateway;
         this.metrics = metrics;
         this.pages = new StatusPages(gateway, config);
-        this.access = new HttpAccess(config.security(), security.monitors, security.tls);
+        this.access = security.access;
         setLimits(FileHandles.OF_PROCESS.setAsideForHttp(config.http().connectionsMax()));
         var listen = config.listen();
         server = server(new InetSocketAddress(listen.host(), listen.httpPort()), security.tls);
@@ -70,15 +74,29 @@ public final class HttpPort implements AutoCloseable {
         return new HttpPort(config, gateway, metrics, security);
     }
 
-    /// Passes the requests below a path to a handler that does its own access control.
+    /// Passes the requests below a path to a handler, if their callers have the right to the page.
     public void serve(String path, HttpHandler handler) {
-        server.createContext(path, handler);
+        server.createContext(path, exchange -> handleBy(handler, exchange));
+    }
+
+    private void handleBy(HttpHandler handler, HttpExchange exchange) throws IOException {
+        var path = exchange.getRequestURI().getPath();
+        var caller = access.identify(credentials(exchange, false));
+        var right = Right.ofPage(path);
+        var refusal = access.refusal(caller, right);
+        if (refusal == null) {
+            handler.handle(exchange);
+            return;
+        }
+        try (exchange) {
+            send(exchange, right == null ? noSuchPath(path) : refuse(exchange, caller, refusal));
+        }
     }
 
     /// The port's access control and encryption.
     ///
     /// @param tls null for plain text
-    public record Security(MonitorAccess monitors, @Nullable Tls tls) {}
+    public record Security(AccessControl access, @Nullable Tls tls) {}
 
     private static HttpServer server(InetSocketAddress address, @Nullable Tls tls)
             throws IOException {
@@ -135,19 +153,14 @@ public final class HttpPort implements AutoCloseable {
         if (!isReadMethod(exchange.getRequestMethod())) {
             return refusal(405, "only GET, HEAD and OPTIONS");
         }
-        var privilege = Privilege.ofPage(path);
-        if (privilege == null) {
-            return refusal(404, "no such path: " + path);
+        var right = Right.ofPage(path);
+        if (right == null) {
+            return noSuchPath(path);
         }
-        boolean isRestricted = privilege != Privilege.ANYBODY;
-        var who = caller(exchange, isRestricted);
-        var denial = access.denial(who);
-        if (denial != null && isRestricted) {
-            audit.refused("http", "", who.address().getHostAddress(), path + ": " + denial.why());
-            if (denial.status() == 401) {
-                exchange.getResponseHeaders().set("WWW-Authenticate", "Basic realm=\"mainstay\"");
-            }
-            return refusal(denial.status(), denial.why());
+        var caller = access.identifyWithPassword(credentials(exchange, right != Right.HEALTH));
+        var refusal = access.refusal(caller, right);
+        if (refusal != null) {
+            return refuse(exchange, caller, refusal);
         }
         return switch (path) {
             case "/metrics" -> new Answer(200, PROMETHEUS, metrics.scrape());
@@ -155,21 +168,40 @@ public final class HttpPort implements AutoCloseable {
             case "/cluster" -> new Answer(200, JSON, pages.cluster());
             case "/history" -> new Answer(200, JSON, pages.history());
             case "/config" -> new Answer(200, JSON, "{}");
-            default -> check(path, uri.getRawQuery(), denial == null);
+            default ->
+                    check(path, uri.getRawQuery(), access.refusal(caller, Right.METRICS) == null);
         };
     }
 
     /// @param isPasswordRead false for health checks: a wrong password is answered with a delay,
     ///   and a load balancer would take all nodes for dead
-    private static HttpAccess.Caller caller(HttpExchange exchange, boolean isPasswordRead) {
+    private Credentials credentials(HttpExchange exchange, boolean isPasswordRead) {
         var headers = exchange.getRequestHeaders();
-        return new HttpAccess.Caller(
+        var session = exchange instanceof HttpsExchange secure ? secure.getSSLSession() : null;
+        var chain = Tls.peerChain(session);
+        var tls = access.tls();
+        return new Credentials(
                 exchange.getRemoteAddress().getAddress(),
-                exchange instanceof HttpsExchange secure
-                        ? Tls.peerChain(secure.getSSLSession())
-                        : null,
+                session != null,
+                // The certificate may have been revoked since the connection began.
+                chain != null && tls != null && tls.isTrusted(chain) ? chain : null,
                 isPasswordRead ? headers.getFirst("Authorization") : null,
-                headers.getFirst(OperatorKey.HEADER));
+                headers.getFirst(OperatorKey.HEADER),
+                access.source(headers::getFirst));
+    }
+
+    private Answer refuse(HttpExchange exchange, Caller caller, Refusal why) {
+        var path = exchange.getRequestURI().getPath();
+        audit.refused(
+                "http", caller.name(), caller.credentials().host(), path + ": " + why.message());
+        if (why.asksForLogin()) {
+            exchange.getResponseHeaders().set("WWW-Authenticate", "Basic realm=\"mainstay\"");
+        }
+        return refusal(why.asksForLogin() ? 401 : 403, why.message());
+    }
+
+    private static Answer noSuchPath(String path) {
+        return refusal(404, "no such path: " + path);
     }
 
     /// @param isDetailed whether the caller may see the body of `/patroni`
@@ -177,7 +209,7 @@ public final class HttpPort implements AutoCloseable {
         var check = HealthCheck.find(path);
         var query = HealthQuery.parse(rawQuery);
         if (check.isEmpty()) {
-            return refusal(404, "no such path: " + path);
+            return noSuchPath(path);
         }
         if (query.isEmpty()) {
             return refusal(400, "lag must be a size such as 16MB");
@@ -202,7 +234,7 @@ public final class HttpPort implements AutoCloseable {
         var body = answer.body().getBytes(StandardCharsets.UTF_8);
         exchange.getResponseHeaders().set("Content-Type", answer.type());
         exchange.getResponseHeaders().set("Cache-Control", "no-store");
-        if (exchange.getRequestMethod().equals("GET")) {
+        if (!Set.of("HEAD", "OPTIONS").contains(exchange.getRequestMethod())) {
             exchange.sendResponseHeaders(answer.status(), body.length);
             exchange.getResponseBody().write(body);
         } else {

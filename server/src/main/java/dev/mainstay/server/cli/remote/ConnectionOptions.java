@@ -35,7 +35,7 @@ public final class ConnectionOptions {
     private static final Metadata.Key<String> OPERATOR =
             Metadata.Key.of(OperatorKey.HEADER, Metadata.ASCII_STRING_MARSHALLER);
 
-    /// No TLS and no credentials, which suffices on the node's own machine.
+    /// No TLS and no credentials, which suffices for a local node.
     static final ConnectionOptions PLAIN = new ConnectionOptions();
 
     @Option(
@@ -77,11 +77,7 @@ public final class ConnectionOptions {
             return given;
         }
         var node = ConfigLoader.load(config);
-        if (OperatorKey.read(node.directory()).isEmpty()) {
-            throw new CommandFailure(
-                    "%s cannot be read, or its node has never run: use sudo"
-                            .formatted(node.directory()));
-        }
+        var _ = OperatorLogin.key(node);
         if (node.security().certificate() == null && CertificateAuthority.isIn(node.directory())) {
             var own = CertificateAuthority.open(node.directory()).files();
             node = node.with(own.certificate(), own.key(), own.clientCa(), own.memberCa());

@@ -146,6 +146,9 @@ public final class ServerCommand implements Callable<Integer> {
                 OwnCertificates.createAuthority(loaded, isEncrypted);
             }
             var config = OwnCertificates.use(loaded);
+            if (issuer != null && isNew(config)) {
+                requireMemberHosts(config);
+            }
             if (join != null) {
                 runJoining(config, join);
             } else {
@@ -339,6 +342,20 @@ public final class ServerCommand implements Callable<Integer> {
     public static boolean isNew(NodeConfig config) throws IOException {
         try (var files = Files.list(config.directory())) {
             return files.allMatch(f -> LEFTOVER_FILES.contains(f.getFileName().toString()));
+        }
+    }
+
+    /// Refuses a new node that could not tell the members from clients.
+    private static void requireMemberHosts(NodeConfig config) throws CommandFailure {
+        var security = config.security();
+        if (config.isReachable()
+                && security.clientCa() != null
+                && security.memberCa() == null
+                && security.memberHosts().isEmpty()) {
+            throw new CommandFailure(
+                    "one authority signs for nodes and clients: list the hosts of all nodes in"
+                            + " security.tls.member_hosts, here and on the members, or set"
+                            + " security.tls.member_ca");
         }
     }
 

@@ -1,8 +1,10 @@
 package dev.mainstay.server.cli.upgrade;
 
+import dev.mainstay.server.cli.remote.OperatorLogin;
 import dev.mainstay.server.cli.terminal.CommandFailure;
 import dev.mainstay.server.cli.terminal.Terminal;
 import dev.mainstay.server.config.NodeConfig;
+import dev.mainstay.server.security.OperatorKey;
 import dev.mainstay.server.subscription.SourceConnector;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.subscription.ConnInfo;
@@ -28,6 +30,9 @@ final class CheckedCluster {
 
     private final Map<String, String> options;
 
+    /// The operator key of the node to check; null if there is none, or it cannot be read.
+    private @Nullable String operatorKey;
+
     /// Takes what the connection string leaves out from `node`, and then from the environment.
     CheckedCluster(String address, @Nullable NodeConfig node) throws CommandFailure {
         try {
@@ -38,7 +43,8 @@ final class CheckedCluster {
         }
         if (!options.containsKey("host") && !options.containsKey("hostaddr")) {
             if (node != null) {
-                options.put("host", localAddress(node.listen().host()));
+                options.put("host", OperatorLogin.localHost(node));
+                operatorKey = OperatorKey.read(node.directory()).orElse(null);
                 options.putIfAbsent("port", Integer.toString(node.listen().sqlPort()));
             }
             inherit("host", "port");
@@ -51,14 +57,6 @@ final class CheckedCluster {
         options.putIfAbsent("dbname", "postgres");
     }
 
-    private static String localAddress(String listenHost) {
-        return switch (listenHost) {
-            case "0.0.0.0" -> "127.0.0.1";
-            case "::" -> "::1";
-            default -> listenHost;
-        };
-    }
-
     private void inherit(String... names) {
         for (var name : names) {
             options.computeIfAbsent(name, _ -> System.getenv("PG" + name.toUpperCase(Locale.ROOT)));
@@ -67,6 +65,17 @@ final class CheckedCluster {
 
     /// Opens the first session, and prompts for a password if the node wants one.
     Connection logIn() throws SQLException {
+        if (operatorKey != null) {
+            var asOperator = new HashMap<>(options);
+            asOperator.put("password", operatorKey);
+            try {
+                var session = open(asOperator);
+                options.putAll(asOperator);
+                return session;
+            } catch (SQLException _) {
+                // The node of an older release takes only the role's own password.
+            }
+        }
         try {
             return open(options);
         } catch (SQLException e) {

@@ -1,5 +1,7 @@
 package dev.mainstay.server.kv.json;
 
+import dev.mainstay.server.security.Credentials;
+import dev.mainstay.server.security.OperatorKey;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
@@ -9,6 +11,7 @@ import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
@@ -51,16 +54,15 @@ final class HttpReply {
         return context.executor();
     }
 
-    CallOrigin origin() {
+    /// Returns what the connection and these headers say of the client.
+    Credentials credentials(HttpHeaders headers, Credentials.Source source) {
         var secured = context.pipeline().get(SslHandler.class);
-        return CallOrigin.of(
+        return CallCredentials.of(
                 context.channel().remoteAddress(),
-                secured == null ? null : secured.engine().getSession());
-    }
-
-    /// The client's address.
-    String client() {
-        return CallOrigin.of(context.channel().remoteAddress(), null).host();
+                secured == null ? null : secured.engine().getSession(),
+                headers.get("Authorization"),
+                headers.get(OperatorKey.HEADER),
+                source);
     }
 
     boolean isKeepAlive() {

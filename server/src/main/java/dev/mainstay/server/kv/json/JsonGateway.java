@@ -4,19 +4,16 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Readiness;
-import dev.mainstay.server.security.MonitorAccess;
-import dev.mainstay.server.security.OperatorKey;
-import dev.mainstay.server.security.Privilege;
+import dev.mainstay.server.security.AccessControl;
+import dev.mainstay.server.security.Credentials;
+import dev.mainstay.server.security.Right;
 import dev.mainstay.server.security.ThrottledAudit;
 import dev.mainstay.support.Deadline;
 import io.grpc.Channel;
-import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.Status;
 import io.netty.handler.codec.http.FullHttpRequest;
-import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.Serial;
@@ -27,13 +24,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Serves HTTP/1.1 on the gRPC port: etcd's services as JSON, and the version, health and metrics
-/// pages. Unlike etcd, it refuses cross-origin calls, which would let any web page reach its
-/// visitor's database. Runs on the connections' event loops and keeps no state between requests.
+/// pages. Runs on the connections' event loops and keeps no state between requests.
 public final class JsonGateway {
 
     private static final Logger LOG = LoggerFactory.getLogger(JsonGateway.class);
@@ -41,9 +36,6 @@ public final class JsonGateway {
     private static final String VERSION = "{\"etcdserver\":\"3.5.21\",\"etcdcluster\":\"3.5.0\"}";
     static final Set<String> PAGES = Set.of("/version", "/health", "/livez", "/readyz", "/metrics");
     private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(5);
-    private static final Metadata.Key<String> TOKEN =
-            Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
-    private static final String BEARER = "Bearer ";
 
     /// The most messages in the body of a client-streaming call.
     private static final int MESSAGES_MAX = 1_000;
@@ -54,7 +46,7 @@ public final class JsonGateway {
     private final Gateway gateway;
     private final Supplier<String> metrics;
     private final int messageBytesMax;
-    private final MonitorAccess monitors;
+    private final AccessControl access;
     private final ThrottledAudit audit = new ThrottledAudit();
 
     /// Limits unread responses. The size matches gRPC's limit, so that the largest response fits.
@@ -67,14 +59,13 @@ public final class JsonGateway {
     ///   calling thread
     /// @param metrics supplies Prometheus' text format; may block briefly
     /// @param messageBytesMax the size limit of one request, as over gRPC
-    /// @param monitors who may see the metrics
     public JsonGateway(
             Channel services,
             Gateway gateway,
             Supplier<String> metrics,
             int messageBytesMax,
-            MonitorAccess monitors) {
-        this.monitors = monitors;
+            AccessControl access) {
+        this.access = access;
         this.services = services;
         this.gateway = gateway;
         this.metrics = metrics;
@@ -96,9 +87,11 @@ public final class JsonGateway {
         var uri = request.uri();
         int mark = uri.indexOf('?');
         var path = mark < 0 ? uri : uri.substring(0, mark);
-        if (PAGES.contains(path) && Privilege.ofPage(path) != null) {
+        var credentials =
+                reply.credentials(request.headers(), access.source(request.headers()::get));
+        if (PAGES.contains(path)) {
             if (request.method().equals(HttpMethod.GET)) {
-                show(path, uri.substring(path.length()), request.headers(), reply);
+                show(path, uri.substring(path.length()), credentials, reply);
             } else {
                 reply.text(HttpResponseStatus.METHOD_NOT_ALLOWED);
             }
@@ -109,27 +102,15 @@ public final class JsonGateway {
             reply.text(HttpResponseStatus.NOT_FOUND);
         } else if (!request.method().equals(HttpMethod.POST)) {
             reply.text(HttpResponseStatus.METHOD_NOT_ALLOWED);
-        } else if (isFromAnotherSite(request)) {
-            reply.text(HttpResponseStatus.FORBIDDEN);
         } else {
-            call(method, request, reply);
+            call(method, request, credentials, reply);
         }
     }
 
-    /// Detects a cross-origin request. Browsers send the page's origin even when the page may not
-    /// read the response.
-    private static boolean isFromAnotherSite(FullHttpRequest request) {
-        var origin = request.headers().get(HttpHeaderNames.ORIGIN);
-        var host = request.headers().get(HttpHeaderNames.HOST);
-        return origin != null && !origin.endsWith("//" + host);
-    }
-
-    private void show(String page, String question, HttpHeaders headers, HttpReply reply) {
-        if (Privilege.ofPage(page) != Privilege.ANYBODY) {
+    private void show(String page, String question, Credentials credentials, HttpReply reply) {
+        if (Right.ofPage(page) != Right.HEALTH) {
             assert page.equals("/metrics") : page;
-            var authorization = headers.get(HttpHeaderNames.AUTHORIZATION);
-            var operator = headers.get(OperatorKey.HEADER);
-            Thread.startVirtualThread(() -> showMetrics(authorization, operator, reply));
+            Thread.startVirtualThread(() -> showMetrics(page, credentials, reply));
             return;
         }
         switch (page) {
@@ -143,13 +124,18 @@ public final class JsonGateway {
         }
     }
 
-    private void showMetrics(
-            @Nullable String authorization, @Nullable String operator, HttpReply reply) {
+    private void showMetrics(String page, Credentials credentials, HttpReply reply) {
         try {
-            if (!monitors.admit(authorization, operator, reply.client())) {
+            var caller = access.identifyWithPassword(credentials);
+            var refusal = access.refusal(caller, Right.ofPage(page));
+            if (refusal != null) {
                 audit.refused(
-                        "etcd", "", reply.client(), "/metrics: " + MonitorAccess.DENIED_MESSAGE);
-                reply.loop().execute(() -> reply.text(HttpResponseStatus.UNAUTHORIZED));
+                        "etcd", caller.name(), credentials.host(), page + ": " + refusal.message());
+                var status =
+                        refusal.asksForLogin()
+                                ? HttpResponseStatus.UNAUTHORIZED
+                                : HttpResponseStatus.FORBIDDEN;
+                reply.loop().execute(() -> reply.text(status, refusal.message() + "\n"));
                 return;
             }
             var text = metrics.get();
@@ -162,13 +148,23 @@ public final class JsonGateway {
         }
     }
 
-    private void call(MethodDescriptor<?, ?> method, FullHttpRequest request, HttpReply reply) {
+    private void call(
+            MethodDescriptor<?, ?> method,
+            FullHttpRequest request,
+            Credentials credentials,
+            HttpReply reply) {
         try {
             var messages = parse(method, request.content().toString(StandardCharsets.UTF_8));
             for (var message : messages) {
                 refuseIfTooLarge(message);
             }
-            JsonCall.start(services, method, headers(request, reply), messages, unread, reply);
+            JsonCall.start(
+                    services,
+                    method,
+                    CallCredentials.toHeaders(credentials),
+                    messages,
+                    unread,
+                    reply);
         } catch (InvalidProtocolBufferException e) {
             refuse(Status.INVALID_ARGUMENT.withDescription(e.getMessage()), reply);
         } catch (TooLargeException e) {
@@ -208,16 +204,6 @@ public final class JsonGateway {
 
     private static void refuse(Status status, HttpReply reply) {
         reply.json(HttpStatusCodes.http(status.getCode()), HttpStatusCodes.body(status));
-    }
-
-    private static Metadata headers(FullHttpRequest request, HttpReply reply) {
-        var headers = new Metadata();
-        reply.origin().writeTo(headers);
-        var token = request.headers().get(HttpHeaderNames.AUTHORIZATION);
-        if (token != null) {
-            headers.put(TOKEN, token.startsWith(BEARER) ? token.substring(BEARER.length()) : token);
-        }
-        return headers;
     }
 
     /// Reports the node as healthy if it has disk space, has not diverged, and can serve a strict

@@ -1,14 +1,11 @@
 package dev.mainstay.server.kv.json;
 
-import dev.mainstay.server.security.JoinToken;
-import dev.mainstay.server.security.Tls;
 import dev.mainstay.server.telemetry.FileHandles;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http.HttpServerCodec;
-import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -127,11 +124,6 @@ final class ProtocolDetector extends ByteToMessageDecoder {
 
     private void becomeHttp(ChannelHandlerContext context) {
         var pipeline = context.pipeline();
-        var secured = pipeline.get(SslHandler.class);
-        if (secured != null && JoinToken.isToken(Tls.peerChain(secured.engine().getSession()))) {
-            close(context);
-            return;
-        }
         // The only later handler is gRPC's, which buffers writes until negotiation ends.
         while (pipeline.last() != this) {
             var _ = pipeline.removeLast();

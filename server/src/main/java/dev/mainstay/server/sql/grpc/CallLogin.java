@@ -42,13 +42,9 @@ final class CallLogin {
     private final String user;
     private final ClientLogin login;
 
-    /// After `auth enable`, the gRPC port serves nobody who has not proven a name. A trusted
-    /// superuser could read all keys in `ha.kv`.
-    private final boolean mayBeTrusted;
-
     private boolean hadPassword;
 
-    CallLogin(SqlService.Backend node, CallStream stream, SqlRequest first, boolean isAuthEnabled) {
+    CallLogin(SqlService.Backend node, CallStream stream, SqlRequest first) {
         this.node = node;
         this.stream = stream;
         asked = first.getLogin();
@@ -60,7 +56,6 @@ final class CallLogin {
         user = orDefault(asked.getUser(), Objects.requireNonNullElse(certified, DEFAULT_NAME));
         var database = orDefault(asked.getDatabase(), DEFAULT_NAME);
         login = new ClientLogin(node.port(), node.sessions(), origin, user, database);
-        mayBeTrusted = !isAuthEnabled || user.equals(certified);
     }
 
     private static String orDefault(String name, String other) {
@@ -106,10 +101,15 @@ final class CallLogin {
             login.begin(asked.getSettingsMap());
             var catalog = node.sessions().currentCatalog();
             var client = login.client(catalog);
-            var rule = node.port().rule(client);
+            var rule = node.port().access().sqlRule(client);
             var role =
                     new LoginRules(origin.certificateName(), this::provesPassword)
-                            .admit(API, node.port().throttle(), client, effective(rule), catalog);
+                            .admit(
+                                    API,
+                                    node.port().access().throttle(),
+                                    client,
+                                    effective(rule),
+                                    catalog);
             admitted = new Admitted(role, hadPassword, rule, Deadline.in(RULE_LIFETIME));
         }
         stream.logins().remember(asked, admitted);
@@ -121,7 +121,7 @@ final class CallLogin {
         var catalog = node.sessions().currentCatalog();
         var client = login.client(catalog);
         boolean isDue = known.ruleExpiry().hasPassed();
-        var rule = isDue ? node.port().rule(client) : known.rule();
+        var rule = isDue ? node.port().access().sqlRule(client) : known.rule();
         var expiry = isDue ? Deadline.in(RULE_LIFETIME) : known.ruleExpiry();
         var rules =
                 new LoginRules(
@@ -137,7 +137,7 @@ final class CallLogin {
     }
 
     private @Nullable HbaRule effective(@Nullable HbaRule rule) {
-        return mayBeTrusted ? rule : LoginRules.withoutTrust(rule);
+        return node.port().access().overGrpc(rule, user, origin.certificateName());
     }
 
     private boolean exposesPassword(HbaRule rule) {

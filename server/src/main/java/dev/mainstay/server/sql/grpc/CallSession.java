@@ -13,7 +13,6 @@ import io.grpc.Status;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +31,6 @@ final class CallSession {
     final CallStream stream;
     private final SqlService service;
     private final SqlService.Backend node;
-    private final BooleanSupplier isAuthEnabled;
     private final ResponseWriter writer;
 
     /// Held by the thread that uses the session.
@@ -52,14 +50,9 @@ final class CallSession {
     /// Belongs to the timer.
     private Deadline leaderDeadline = Deadline.in(LEADER_TIMEOUT);
 
-    CallSession(
-            SqlService service,
-            SqlService.Backend node,
-            ServerCall<byte[], SqlResponse> call,
-            BooleanSupplier isAuthEnabled) {
+    CallSession(SqlService service, SqlService.Backend node, ServerCall<byte[], SqlResponse> call) {
         this.service = service;
         this.node = node;
-        this.isAuthEnabled = isAuthEnabled;
         stream = new CallStream(call, node.port().budget(), this::schedule, this::onCancel);
         writer = new ResponseWriter(stream, this::schedule, this::ifIdle);
     }
@@ -151,7 +144,7 @@ final class CallSession {
             if (request == null) {
                 return Status.OK;
             }
-            var login = new CallLogin(node, stream, request, isAuthEnabled.getAsBoolean());
+            var login = new CallLogin(node, stream, request);
             runner = new RequestRunner(login.open(writer), writer, stream, node.gateway());
             requiresLeader = request.getLogin().getRequireLeader();
         } finally {

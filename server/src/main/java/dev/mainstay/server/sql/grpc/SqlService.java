@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The gRPC service `mainstay.v1.Sql`, and its open calls. Thread-safe.
@@ -47,8 +46,7 @@ public final class SqlService {
         return new ConnectionLogins.Filter();
     }
 
-    /// @param isAuthEnabled whether the gRPC port's clients must prove who they are
-    public ServerServiceDefinition definition(BooleanSupplier isAuthEnabled) {
+    public ServerServiceDefinition definition() {
         var descriptor =
                 ServiceDescriptor.newBuilder(SqlGrpc.SERVICE_NAME)
                         .setSchemaDescriptor(SqlGrpc.getServiceDescriptor().getSchemaDescriptor());
@@ -59,19 +57,18 @@ public final class SqlService {
         methods.forEach(descriptor::addMethod);
         var service = ServerServiceDefinition.builder(descriptor.build());
         for (var method : methods) {
-            service.addMethod(method, (call, _) -> start(call, isAuthEnabled));
+            service.addMethod(method, (call, _) -> start(call));
         }
         return service.build();
     }
 
-    private ServerCall.Listener<byte[]> start(
-            ServerCall<byte[], SqlResponse> call, BooleanSupplier isAuthEnabled) {
+    private ServerCall.Listener<byte[]> start(ServerCall<byte[], SqlResponse> call) {
         var node = backend;
         if (node == null) {
             call.close(SqlReports.status(ClientLogin.startingUp()), new Metadata());
             return new ServerCall.Listener<>() {};
         }
-        var session = new CallSession(this, node, call, isAuthEnabled);
+        var session = new CallSession(this, node, call);
         call.request(1);
         return session.stream;
     }

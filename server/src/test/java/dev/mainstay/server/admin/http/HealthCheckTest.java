@@ -2,7 +2,7 @@ package dev.mainstay.server.admin.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.server.security.Privilege;
+import dev.mainstay.server.security.Right;
 import org.junit.jupiter.api.Test;
 
 class HealthCheckTest {
@@ -11,6 +11,6 @@ class HealthCheckTest {
     void everyHealthCheck_isOpenToAnybody() {
         assertThat(HealthCheck.BY_PATH.keySet())
                 .isNotEmpty()
-                .allMatch(path -> Privilege.ofPage(path) == Privilege.ANYBODY);
+                .allMatch(path -> Right.ofPage(path) == Right.HEALTH);
     }
 }

@@ -10,7 +10,10 @@ import dev.mainstay.consensus.Role;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.ConfigLoader;
 import dev.mainstay.server.config.NodeConfig;
-import dev.mainstay.server.security.MonitorAccess;
+import dev.mainstay.server.security.AccessControl;
+import dev.mainstay.server.security.Authenticators;
+import dev.mainstay.server.security.OwnAuthority;
+import dev.mainstay.server.security.Tls;
 import dev.mainstay.server.telemetry.Metrics;
 import dev.mainstay.support.FreePorts;
 import java.io.IOException;
@@ -24,6 +27,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class HttpPortTest {
 
@@ -45,7 +49,7 @@ class HttpPortTest {
                         config,
                         gateway,
                         new Metrics(),
-                        new HttpPort.Security(MonitorAccess.ANYBODY, null));
+                        new HttpPort.Security(AccessControl.of(Authenticators.LOCAL), null));
     }
 
     @AfterEach
@@ -124,7 +128,7 @@ class HttpPortTest {
                         config,
                         pair,
                         new Metrics(),
-                        new HttpPort.Security(MonitorAccess.ANYBODY, null));
+                        new HttpPort.Security(AccessControl.of(Authenticators.LOCAL), null));
 
         assertYes("/sync", "/synchronous", "/read-only-sync");
     }
@@ -220,18 +224,22 @@ class HttpPortTest {
     }
 
     @Test
-    void whoMayNotLook_hearsOnlyStateAndRole() throws Exception {
+    void whoMayNotLook_hearsOnlyStateAndRole(@TempDir Path folder) throws Exception {
+        var tls = Tls.open(new OwnAuthority(folder).first());
         port.close();
         port =
                 HttpPort.open(
                         config,
                         gateway,
                         new Metrics(),
-                        new HttpPort.Security((_, _, _) -> false, null));
+                        new HttpPort.Security(
+                                AccessControl.of(
+                                        new Authenticators("db1", true, tls, true, null, null)),
+                                null));
         gateway.become(Role.LEADER, true, SELF, 9);
 
         for (var path : List.of("/metrics", "/patroni", "/cluster", "/history", "/config")) {
-            assertStatus(401, "GET", path);
+            assertStatus(403, "GET", path);
         }
         assertThat(page("/health").root().unwrapped())
                 .isEqualTo(Map.of("state", "running", "role", "primary"));

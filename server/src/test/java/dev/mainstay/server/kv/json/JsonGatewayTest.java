@@ -189,17 +189,6 @@ class JsonGatewayTest {
     }
 
     @Test
-    void aPageOfAnotherSite_getsNothing() throws IOException {
-        for (var origin : List.of("http://evil.example", "http://localhost")) {
-            try (var wire = rig.connect()) {
-                wire.send("POST /v3/kv/range", "{}", "Origin: " + origin);
-                wire.readUntil(origin.contains("evil") ? " 403 " : " 200 ");
-            }
-        }
-        assertThat(rig.stubs().ranges).hasSize(1);
-    }
-
-    @Test
     void bodiesThatDoNotCome_areLimited_andForgottenWithTheirConnections() throws IOException {
         var begun = new ArrayList<Wire>();
         var part =

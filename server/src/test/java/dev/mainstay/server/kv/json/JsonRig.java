@@ -1,7 +1,8 @@
 package dev.mainstay.server.kv.json;
 
 import dev.mainstay.server.kv.watch.TestGateway;
-import dev.mainstay.server.security.MonitorAccess;
+import dev.mainstay.server.security.AccessControl;
+import dev.mainstay.server.security.Authenticators;
 import dev.mainstay.statemachine.feed.Feed;
 import dev.mainstay.statemachine.feed.FeedCursor;
 import io.grpc.ManagedChannel;
@@ -48,7 +49,11 @@ final class JsonRig {
         stubs.all().forEach(remote::addService);
         json =
                 new JsonGateway(
-                        services, gateway, () -> "a_metric 1\n", 2 << 20, MonitorAccess.ANYBODY);
+                        services,
+                        gateway,
+                        () -> "a_metric 1\n",
+                        2 << 20,
+                        AccessControl.of(Authenticators.LOCAL));
         PortUnification.configure(remote, json, patience);
         inProcess = local.build();
         server = remote.build();

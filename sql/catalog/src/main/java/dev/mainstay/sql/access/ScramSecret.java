@@ -41,7 +41,8 @@ public record ScramSecret(int iterations, byte[] salt, byte[] storedKey, byte[] 
         return new ScramSecret(ITERATIONS, Arrays.copyOf(seed, SALT_BYTES), seed, seed);
     }
 
-    private static ScramSecret derive(String password, byte[] salt, int iterations) {
+    /// Computes the verifier of a password that needs no SASLprep.
+    public static ScramSecret derive(String password, byte[] salt, int iterations) {
         try {
             var spec = new PBEKeySpec(password.toCharArray(), salt, iterations, 8 * KEY_BYTES);
             var salted =
