@@ -176,9 +176,8 @@ public final class QueryReferences {
                 part -> {
                     switch (part) {
                         case Expr.Var column -> column(column);
-                        // The SQL contains the field's name, so a rename must find this query.
                         case Expr.Field field when CatalogKeys.isUserDefined(field.row().type()) ->
-                                add(BuiltInObjects.CLASS_TYPE, field.row().type(), 0);
+                                field(field);
                         case Expr.SubLink subLink -> visit(subLink.query());
                         case Expr.Const constant
                                 when constant.type() == Oids.REGCLASS
@@ -193,6 +192,15 @@ public final class QueryReferences {
                     }
                     return false;
                 });
+    }
+
+    private void field(Expr.Field field) {
+        // The SQL contains the field's name, so a rename must find this query.
+        add(BuiltInObjects.CLASS_TYPE, field.row().type(), 0);
+        var relation = catalog.relationOfType(field.row().type());
+        if (relation != null && CatalogKeys.isUserDefined(relation.oid())) {
+            add(BuiltInObjects.CLASS_RELATION, relation.oid(), field.attribute());
+        }
     }
 
     /// Records the columns that a statement assigns, and what its ON CONFLICT names.

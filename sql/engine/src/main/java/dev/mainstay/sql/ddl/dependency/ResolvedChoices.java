@@ -17,14 +17,20 @@ final class ResolvedChoices {
     private static final int VIA_TEXT = -1;
 
     private final List<Integer> oids = new ArrayList<>();
+    private final List<Expr.Field> fields = new ArrayList<>();
 
-    private ResolvedChoices() {}
+    private ResolvedChoices(StoredText.Analyzed text) {
+        text.queries().forEach(this::add);
+        text.expressions().forEach(this::addRoot);
+    }
 
     static List<Integer> of(StoredText.Analyzed text) {
-        var choices = new ResolvedChoices();
-        text.queries().forEach(choices::add);
-        text.expressions().forEach(choices::addRoot);
-        return choices.oids;
+        return new ResolvedChoices(text).oids;
+    }
+
+    /// Returns the fields that a text selects from rows, as in `(address).city`.
+    static List<Expr.Field> fields(StoredText.Analyzed text) {
+        return new ResolvedChoices(text).fields;
     }
 
     private void add(Query query) {
@@ -48,6 +54,7 @@ final class ResolvedChoices {
             case Expr.ScalarArrayCall call -> oids.add(call.operator());
             case Expr.RowCompare rows -> oids.addAll(rows.operators());
             case Expr.SubLink link -> add(link.query());
+            case Expr.Field field -> fields.add(field);
             default -> oids.add(node.type());
         }
         if (node instanceof Expr.FunctionCall call && call.notation() != null) {

@@ -5,8 +5,10 @@ import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogObject;
 import dev.mainstay.sql.catalog.CatalogSnapshot;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.catalog.ExtensionMembers;
+import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.UserCast;
 import dev.mainstay.sql.catalog.UserOperator;
@@ -27,9 +29,9 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the meaning of stored SQL when a statement has changed the casts, or has added an overload
-/// of a function or an operator. Stored SQL qualifies its names, so nothing else that is new can
-/// take part in its analysis.
+/// Keeps the meaning of stored SQL when a statement has changed the casts or the fields of a row
+/// type, or has added an overload of a function or an operator. Stored SQL qualifies its names, so
+/// nothing else that is new can take part in its analysis.
 ///
 /// Each text that may be concerned is analyzed in the catalogs before and after the statement. If
 /// the [ResolvedChoices] differ, the text is written anew in a form that keeps the old ones. If
@@ -53,7 +55,13 @@ public final class StoredMeanings {
     /// Call this at the end of the statement.
     public void keep() {
         for (var key : ddl.editor.changedKeys()) {
-            addFragments(before.object(key), ddl.view().object(key));
+            var old = before.object(key);
+            var now = ddl.view().object(key);
+            if (old instanceof Relation was && now instanceof Relation is) {
+                checkFields(was, is);
+            } else {
+                addFragments(old, now);
+            }
         }
         if (fragments.isEmpty()) {
             return;
@@ -75,9 +83,41 @@ public final class StoredMeanings {
         refuse(
                 changed.stream()
                         .filter(one -> !hasChoices(one.object, one.place, one.choices))
-                        .map(one -> new ObjectDescriptions(ddl.view()).of(one.place.part()))
-                        .distinct()
+                        .map(Changed::place)
                         .toList());
+    }
+
+    /// Refuses to drop or change a column while a text selects it from a value of the row type.
+    /// Only some of these texts list the column among their references.
+    private void checkFields(Relation old, Relation now) {
+        var numbers =
+                old.columns().stream()
+                        .filter(column -> !column.isDropped() && !isKept(column, now))
+                        .map(Column::number)
+                        .toList();
+        if (numbers.isEmpty() || old.rowType() == 0) {
+            return;
+        }
+        var changed = new ArrayList<StoredText.Place>();
+        for (var object : before.usersOfType(old.rowType())) {
+            for (var text : StoredText.of(object)) {
+                var analyzed =
+                        present(object.key(), text.place()) == null ? null : analyze(text, before);
+                if (analyzed != null
+                        && ResolvedChoices.fields(analyzed).stream()
+                                .filter(field ->
+                                        before.baseOid(field.row().type()) == old.rowType())
+                                .anyMatch(field -> numbers.contains(field.attribute()))) {
+                    changed.add(text.place());
+                }
+            }
+        }
+        refuse(changed);
+    }
+
+    private static boolean isKept(Column old, Relation relation) {
+        var now = relation.column(old.number());
+        return !now.isDropped() && now.type() == old.type() && now.collation() == old.collation();
     }
 
     private void addFragments(@Nullable CatalogObject old, @Nullable CatalogObject now) {
@@ -168,13 +208,14 @@ public final class StoredMeanings {
         }
     }
 
-    private static void refuse(List<String> changed) {
+    private void refuse(List<StoredText.Place> places) {
+        var descriptions = new ObjectDescriptions(ddl.view());
+        var changed =
+                places.stream().map(place -> descriptions.of(place.part())).distinct().toList();
         if (!changed.isEmpty()) {
             throw SqlErrors.stillDependedOn(
                             "this statement would change the meaning of " + changed.getFirst())
-                    .withDetail(
-                            "Another cast, function or operator would be chosen in: %s."
-                                    .formatted(String.join("; ", changed)))
+                    .withDetail("It would change: %s.".formatted(String.join("; ", changed)))
                     .withHint("Drop these definitions first, and create them again afterwards.");
         }
     }
