@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 public final class MoveIn implements AutoCloseable {
     private static final int OLDEST_VERSION = 15;
 
-    /// The data format from which a subscription can be a mirror.
-    private static final int OLDEST_FORMAT = 4;
+    /// The data format from which every node refuses the settings that it would ignore.
+    private static final int OLDEST_FORMAT = 6;
 
     private static final String IS_MAINSTAY =
             "SELECT count(*) > 0 FROM pg_extension WHERE extname = 'mainstay'";
