@@ -71,6 +71,7 @@ final class EntryReads {
             case Command.Stage _,
                     Command.Unstage _,
                     Command.DiscardIntents _,
+                    Command.Fork _,
                     Command.RaiseHistoryFloor _,
                     Command.RaiseOutcomeFloor _,
                     Command.Compact _,

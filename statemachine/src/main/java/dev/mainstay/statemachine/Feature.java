@@ -34,6 +34,9 @@ public enum Feature {
     /// Release 0.5 knows a key only as the id of its commit, which all roles share.
     KEYS_OF_ROLES(6, "a second idempotency key in one transaction"),
 
+    /// Release 0.5 cannot apply the command `Fork`.
+    FORK_GAPS(6, "a gap in the positions after a promotion"),
+
     OUTCOME_SINCE(6, "a definition that calls ha.outcome with two arguments"),
 
     /// Release 0.5 ignores the binding of a stored call of an operator or of an extension's

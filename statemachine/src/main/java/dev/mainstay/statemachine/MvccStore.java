@@ -7,6 +7,7 @@ import dev.mainstay.statemachine.command.CommandResult;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.feed.ChangeFeed;
+import dev.mainstay.statemachine.mvcc.Forks;
 import dev.mainstay.statemachine.mvcc.Garbage;
 import dev.mainstay.statemachine.mvcc.IntentRows;
 import dev.mainstay.statemachine.mvcc.IntentSet;
@@ -17,6 +18,7 @@ import dev.mainstay.statemachine.mvcc.MetaRows;
 import dev.mainstay.statemachine.mvcc.Position;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.mvcc.StateMetadata;
+import dev.mainstay.statemachine.mvcc.StateReader;
 import dev.mainstay.statemachine.mvcc.VersionRecords;
 import dev.mainstay.statemachine.storage.ByteBatch;
 import dev.mainstay.statemachine.storage.ByteStore;
@@ -191,6 +193,11 @@ public final class MvccStore implements Store {
     @Override
     public Position position() {
         return state.metadata().position();
+    }
+
+    @Override
+    public Forks forks() {
+        return Forks.decode(new StateReader(bytes).setting(Forks.SETTING));
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.mainstay.statemachine;
 import dev.mainstay.statemachine.command.CommandResult;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.command.Verdict;
+import dev.mainstay.statemachine.mvcc.Forks;
 import dev.mainstay.statemachine.mvcc.IntentSet;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
@@ -54,6 +55,13 @@ public interface Store extends AutoCloseable {
 
     /// Returns the newest applied position that readers can see.
     Position position();
+
+    /// Returns the gaps in the positions of the newest state.
+    default Forks forks() {
+        try (var view = openReadView()) {
+            return Forks.of(view);
+        }
+    }
 
     /// Returns how many entries have changed a replicated setting since this store was opened.
     default long settingChanges() {

@@ -168,6 +168,7 @@ final class Model {
             case CommitIntents commit -> large.commit(commit, term);
             case FoldIntents fold -> large.fold(fold.txn(), fold.keys());
             case DiscardIntents discard -> large.discard(discard.txn());
+            case Command.Fork _ -> throw new AssertionError("the model has no gaps");
             case Stage _, Unstage _, Purge _ -> done();
         };
     }

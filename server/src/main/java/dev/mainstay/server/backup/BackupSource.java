@@ -58,7 +58,7 @@ public final class BackupSource {
             try (var rows = ByteStore.open(directory, StateImage.SMALL)) {
                 var _ = EtcdState.fill(rows, snapshot, micros);
             }
-            var _ = StateImage.prepareNewCluster(directory);
+            var _ = StateImage.prepareNewCluster(directory, /* isFork= */ false);
             return OptionalLong.empty();
         } catch (IOException e) {
             throw named(file, e);

@@ -13,7 +13,6 @@ import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.CommandCodec;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.feed.ChangeFeed;
-import dev.mainstay.statemachine.mvcc.Forks;
 import dev.mainstay.statemachine.mvcc.MalformedBytesException;
 import dev.mainstay.statemachine.mvcc.MetaRows;
 import dev.mainstay.statemachine.mvcc.Position;
@@ -36,6 +35,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Operations on a directory that holds a whole state and is not in use by a node.
@@ -91,26 +91,32 @@ public final class StateImage {
     /// The index continues, so an empty member finds no start of the log and fetches the state.
     /// Terms restart, like the new cluster's elections.
     public static Digest prepareNewCluster(Path directory) throws IOException {
+        return prepareNewCluster(directory, true);
+    }
+
+    /// @param isFork false if the state is not from a Mainstay, and so has lost no commits of one
+    static Digest prepareNewCluster(Path directory, boolean isFork) throws IOException {
         try (var store = open(directory)) {
             var digest = store.recomputeDigest();
             if (digest.state() != store.digest().state()) {
                 throw new IOException("the state in " + directory + " is damaged");
             }
-            var fork = store.position();
             byte[] archiveFork;
+            byte[] fence;
             try (var view = store.openReadView()) {
                 archiveFork = ArchiveFork.leaving(view, 0);
+                fence = view.setting(Fence.SETTING);
             }
-            // A copy of an old primary takes writes again.
-            putSetting(store, Fence.SETTING, null);
+            if (isFork) {
+                // This also lets a copy of a fenced primary take writes again.
+                long now = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
+                apply(
+                        store,
+                        new Command.Fork(nextId(store), store.position().revision(), now, fence));
+            }
             // The new cluster begins a timeline of its own in the archive, even with the old id.
             putSetting(store, ArchiveFork.STATUS, null);
             putSetting(store, ArchiveFork.SETTING, archiveFork);
-            try (var view = store.openReadView()) {
-                if (Forks.areNeeded(view)) {
-                    putSetting(store, Forks.setting(fork), Forks.value(fork));
-                }
-            }
             store.advance(store.position().index() + 1, FIRST_TERM);
             var _ = store.flush();
             return digest;
@@ -159,10 +165,19 @@ public final class StateImage {
         if (Arrays.equals(old, value)) {
             return;
         }
+        apply(
+                store,
+                new Command.PutSetting(
+                        nextId(store), store.position().revision(), name, value, old));
+    }
+
+    /// The id must be new, although a state may be restored more than once.
+    private static TxnId nextId(Store store) {
+        return new TxnId(-1, store.position().index());
+    }
+
+    private static void apply(Store store, Command command) {
         var at = store.position();
-        // The id must be the same on all members, and new: a state may be restored more than once.
-        var command =
-                new Command.PutSetting(new TxnId(-1, at.index()), at.revision(), name, value, old);
         var encoded = List.of(ByteBuffer.wrap(CommandCodec.encode(command)));
         var _ = store.apply(at.index() + 1, at.term(), at.micros(), encoded, _ -> false);
     }

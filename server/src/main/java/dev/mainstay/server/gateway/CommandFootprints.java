@@ -69,6 +69,7 @@ public final class CommandFootprints {
                     Command.NodeStart _,
                     Command.Unstage _,
                     Command.DiscardIntents _,
+                    Command.Fork _,
                     Command.Purge _ ->
                     Footprint.FREES;
         };

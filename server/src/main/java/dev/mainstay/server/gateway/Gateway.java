@@ -10,6 +10,7 @@ import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.feed.Feed;
+import dev.mainstay.statemachine.mvcc.Forks;
 import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.concurrent.Executor;
@@ -78,6 +79,11 @@ public interface Gateway {
 
     /// Calls `ready` on the event loop once this node's store contains `revision`.
     void whenAtRevision(long revision, Deadline deadline, Consumer<Readiness> ready);
+
+    /// Returns the gaps in the positions, as far as this node has applied the log.
+    default Forks forks() {
+        return store().forks();
+    }
 
     /// Calls `applied` once this node has applied all entries that it knows to be committed now.
     default void whenCaughtUp(WakeUp<Readiness> applied) {

@@ -8,6 +8,7 @@ import dev.mainstay.statemachine.command.Command.PutSetting;
 import dev.mainstay.statemachine.command.Command.RaiseHistoryFloor;
 import dev.mainstay.statemachine.command.Command.RaiseOutcomeFloor;
 import dev.mainstay.statemachine.command.Command.Write;
+import dev.mainstay.statemachine.mvcc.Forks;
 import dev.mainstay.statemachine.mvcc.HistoryHorizon;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.Keyspace;
@@ -196,8 +197,7 @@ final class Retention {
         long bytes = now.historyBytes() + Math.min(droppedBytes, limits.historyBytes() / 2);
         if (limits.historyBytes() > 0 && bytes > limits.historyBytes()) {
             // Drop a tenth of the history at a time, until it fits.
-            long revisions = view.position().revision() - view.historyFloor();
-            floor = Math.max(floor, Math.min(bound, view.historyFloor() + (revisions + 9) / 10));
+            floor = Math.max(floor, Math.min(bound, afterShare(view, view.historyFloor(), 10)));
             if (view.historyFloor() >= bound
                     && now.historyBytes() - limits.historyBytes() > RECENT_HISTORY_BYTES_MAX) {
                 advanceRecentBound(view.position().revision());
@@ -205,7 +205,7 @@ final class Retention {
         }
         if (isDiskFull.getAsBoolean() && now.historyBytes() > HISTORY_BYTES_ALWAYS) {
             long newest = view.position().revision();
-            floor = Math.max(floor, kv + (newest - kv + 1) / 2);
+            floor = Math.max(floor, afterShare(view, kv, 2));
             if (newest - kv < FEW_REVISIONS && view.historyFloor() < newest) {
                 advanceRecentBound(newest);
             }
@@ -215,6 +215,13 @@ final class Retention {
         if (isDue || now.isGarbageLeft()) {
             write.accept(new RaiseHistoryFloor(ids.next(), view.position().revision(), floor));
         }
+    }
+
+    /// Returns the revision that ends the first of so many equal parts of the history after `from`.
+    private static long afterShare(ReadView view, long from, int parts) {
+        var forks = Forks.of(view);
+        long revisions = forks.count(view.position().revision()) - forks.count(from);
+        return forks.revisionAt(forks.count(from) + Math.ceilDiv(revisions, parts));
     }
 
     /// Moves the recent bound past expired history, which a quiet cluster would keep for ever. The
@@ -314,7 +321,8 @@ final class Retention {
         long newest = view.position().revision();
         long floor = revisionBefore(now, nowMicros, micros(limits.outcome()), outcomes);
         // Nearly every outcome belongs to a revision of its own.
-        floor = Math.max(floor, newest - limits.outcomes());
+        var forks = Forks.of(view);
+        floor = Math.max(floor, forks.revisionAt(forks.count(newest) - limits.outcomes()));
         if (floor > view.outcomeFloor()) {
             write.accept(new RaiseOutcomeFloor(ids.next(), newest, floor));
         }

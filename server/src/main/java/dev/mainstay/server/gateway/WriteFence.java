@@ -3,6 +3,7 @@ package dev.mainstay.server.gateway;
 import dev.mainstay.server.group.SettingCache;
 import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.apply.Fence;
+import dev.mainstay.statemachine.command.Command.Fork;
 import dev.mainstay.statemachine.command.Command.PutSetting;
 import dev.mainstay.statemachine.command.CommandCodec;
 import dev.mainstay.statemachine.mvcc.ReadView;
@@ -84,7 +85,11 @@ public final class WriteFence {
         if (!refusesWrites()) {
             return true;
         }
-        return CommandCodec.decode(ByteBuffer.wrap(call.command())) instanceof PutSetting put
+        var command = CommandCodec.decode(ByteBuffer.wrap(call.command()));
+        if (command instanceof Fork) {
+            return true;
+        }
+        return command instanceof PutSetting put
                 && put.name().equals(Fence.SETTING)
                 && (put.value() == null) == (stored().id != 0);
     }

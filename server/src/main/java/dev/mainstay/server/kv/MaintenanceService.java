@@ -21,6 +21,7 @@ import dev.mainstay.client.proto.StatusRequest;
 import dev.mainstay.client.proto.StatusResponse;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.server.gateway.Gateway;
+import dev.mainstay.statemachine.mvcc.Forks;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
@@ -148,7 +149,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
                     if (revision > newest) {
                         throw new Rejection(EtcdError.FUTURE_REVISION);
                     }
-                    if (revision < view.kvFloor()) {
+                    if (revision < view.kvFloor() || Forks.of(view).atRevision(revision) != null) {
                         throw new Rejection(EtcdError.COMPACTED);
                     }
                     return HashKVResponse.newBuilder()

@@ -50,7 +50,7 @@ final class MinimumLsn implements ServerInterceptor {
         }
         long lsn = Long.parseLong(parts.group(1), 16) << 32 | Long.parseLong(parts.group(2), 16);
         if (isApplied(lsn)) {
-            return next.startCall(call, metadata);
+            return startUnlessLost(lsn, call, metadata, next);
         }
         var limit = CallDeadline.ofCall(timeout);
         var held = new Held<Q>();
@@ -60,7 +60,7 @@ final class MinimumLsn implements ServerInterceptor {
                     try {
                         held.release(
                                 isApplied(lsn)
-                                        ? next.startCall(call, metadata)
+                                        ? startUnlessLost(lsn, call, metadata, next)
                                         : refuse(call, why(readiness, limit)));
                     } catch (RuntimeException e) {
                         // Convert the exception to a status, as gRPC does when a service throws.
@@ -70,6 +70,16 @@ final class MinimumLsn implements ServerInterceptor {
         gateway.whenStrict(
                 limit.deadline(), readiness -> context.run(() -> resume.accept(readiness)));
         return held;
+    }
+
+    private <Q, A> ServerCall.Listener<Q> startUnlessLost(
+            long lsn, ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next) {
+        return gateway.forks().atLsn(lsn) == null
+                ? next.startCall(call, metadata)
+                : refuse(
+                        call,
+                        Status.OUT_OF_RANGE.withDescription(
+                                "x-min-lsn is not in the history of this cluster"));
     }
 
     private boolean isApplied(long lsn) {

@@ -4,6 +4,7 @@ import dev.mainstay.statemachine.apply.AnswerBudget;
 import dev.mainstay.statemachine.apply.RangeRead;
 import dev.mainstay.statemachine.command.KvAnswer;
 import dev.mainstay.statemachine.command.KvOp;
+import dev.mainstay.statemachine.mvcc.Forks;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import java.util.ArrayList;
@@ -36,7 +37,8 @@ final class RangeReader {
             throw new Rejection(EtcdError.FUTURE_REVISION);
         }
         long revision = step.revision() == 0 ? newest : step.revision();
-        if (revision < view.kvFloor()) {
+        if (revision < view.kvFloor()
+                || (revision < newest && Forks.of(view).atRevision(revision) != null)) {
             throw new Rejection(EtcdError.COMPACTED);
         }
         if (step.range().isEmpty()) {

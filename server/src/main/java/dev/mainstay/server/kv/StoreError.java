@@ -17,6 +17,9 @@ enum StoreError {
     EXPIRED(
             Status.Code.FAILED_PRECONDITION,
             "mainstay: transaction id expired: its since is too old, or in the future"),
+    LOST_TOKEN(
+            Status.Code.OUT_OF_RANGE,
+            "mainstay: the token is of a commit that a restore or a promotion has dropped"),
     VOID(Status.Code.ABORTED, "mainstay: the transaction was made void before it came");
 
     private final Status.Code code;

@@ -81,10 +81,12 @@ final class StoreService extends StoreGrpc.StoreImplBase {
         var limit = limit();
         Consumer<Readiness> ready =
                 readiness -> {
-                    if (readiness instanceof Readiness.Ready) {
-                        reading.run();
-                    } else {
+                    if (!(readiness instanceof Readiness.Ready)) {
                         reply.fail(limit.error(readiness));
+                    } else if (isLost(request.getToken())) {
+                        reply.fail(StoreError.LOST_TOKEN.asRuntimeException());
+                    } else {
+                        reading.run();
                     }
                 };
         switch (request.getMode()) {
@@ -100,6 +102,10 @@ final class StoreService extends StoreGrpc.StoreImplBase {
             case LOCAL -> reading.run();
             case UNRECOGNIZED -> reply.fail(StoreError.BAD_READ_MODE.asRuntimeException());
         }
+    }
+
+    private boolean isLost(long token) {
+        return token != 0 && gateway.forks().atRevision(token) != null;
     }
 
     private void readNow(
@@ -277,9 +283,18 @@ final class StoreService extends StoreGrpc.StoreImplBase {
                     switch (outcome) {
                         case Outcome.NotApplied(var lost) -> reply.fail(EtcdError.of(lost));
                         case Outcome.Applied(_, _, var result) ->
-                                reply.send(state(result.verdict()));
+                                reply.send(state(proven(result.verdict(), request.getSince())));
                     }
                 });
+    }
+
+    /// Withdraws the verdict that a transaction never came, if a lost history may have had it.
+    private Verdict proven(Verdict verdict, long since) {
+        var gaps = gateway.forks().gaps();
+        long resumed = gaps.isEmpty() ? 0 : gaps.getLast().endRevision();
+        return verdict instanceof Verdict.Voided && since < resumed
+                ? new Verdict.Expired(resumed)
+                : verdict;
     }
 
     private static OutcomeResponse state(Verdict verdict) {

@@ -4,13 +4,16 @@ import dev.mainstay.consensus.LogOperationException;
 import dev.mainstay.server.admin.AdminService;
 import dev.mainstay.server.archive.folder.EpochClaim;
 import dev.mainstay.server.archive.folder.EpochClaims;
+import dev.mainstay.server.gateway.FormatGate;
 import dev.mainstay.server.gateway.GroupGateway;
 import dev.mainstay.server.gateway.SettingWrites;
 import dev.mainstay.server.gateway.StandbyAddresses;
 import dev.mainstay.server.gateway.WriteFence;
 import dev.mainstay.server.group.Epoch;
 import dev.mainstay.server.group.Epochs;
+import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.apply.Fence;
+import dev.mainstay.statemachine.command.Command.Fork;
 import dev.mainstay.statemachine.command.Command.PutSetting;
 import dev.mainstay.support.Deadline;
 import java.io.IOException;
@@ -147,18 +150,25 @@ final class Fencing {
             settings.put(standbys.setting(""), null);
             return;
         }
-        checkClaims(reclaims, reclaims || !fence.target().isEmpty());
+        boolean hasReclaimed = checkClaims(reclaims, reclaims || !fence.target().isEmpty());
+        boolean hadSuccessor = hasReclaimed || fence.target().isEmpty();
         gateway.fence().setSuperseded(false);
-        if (fence.id() != 0) {
+        if (hadSuccessor && new FormatGate(gateway).allows(Feature.FORK_GAPS)) {
+            // The successor's commits are lost, and clients may hold their positions.
+            var expected = fence.id() == 0 ? null : fence.bytes();
+            long now = gateway.clock().micros();
+            settings.write(new Fork(gateway.newId(), gateway.since(), now, expected));
+        } else if (fence.id() != 0) {
             settings.put(Fence.SETTING, null, fence.bytes());
         }
         LOG.info("takes writes again");
     }
 
-    /// Fails unless the archive lets this cluster write.
+    /// Fails unless the archive lets this cluster write. Returns whether the cluster has taken the
+    /// database back from a successor.
     ///
     /// @param mayBeDown whether an archive that cannot be read counts as one without a successor
-    private void checkClaims(boolean reclaims, boolean mayBeDown) throws LogOperationException {
+    private boolean checkClaims(boolean reclaims, boolean mayBeDown) throws LogOperationException {
         var call =
                 node.callClaims(claims -> {
                     claims.requireNoSuccessor();
@@ -173,6 +183,7 @@ final class Fencing {
                 throw SiteNode.refusal(EpochWatch.withWayBack(e.withAdvice()));
             }
             reclaim();
+            return true;
         } catch (IOException e) {
             if (!mayBeDown) {
                 throw SiteNode.refusal(
@@ -180,6 +191,7 @@ final class Fencing {
                                 .formatted(e.getMessage()));
             }
         }
+        return false;
     }
 
     /// Claims an epoch above the successor's. Without the claim, the cluster would take writes only

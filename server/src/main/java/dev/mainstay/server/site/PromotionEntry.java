@@ -16,7 +16,10 @@ import dev.mainstay.server.group.ArchiveFork;
 import dev.mainstay.server.group.Epoch;
 import dev.mainstay.server.group.EpochSettings;
 import dev.mainstay.server.group.Epochs;
+import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.apply.Fence;
+import dev.mainstay.statemachine.apply.GroupFormat;
+import dev.mainstay.statemachine.command.Command.Fork;
 import dev.mainstay.statemachine.command.Command.PutSetting;
 import dev.mainstay.statemachine.command.CommandCodec;
 import dev.mainstay.statemachine.command.TxnId;
@@ -89,6 +92,10 @@ record PromotionEntry(
                                     state.setting(name));
                     commands.add(CommandCodec.encode(put));
                 });
+        if (!isLossless && allowsGap(state)) {
+            var id = new TxnId(idHigh, commands.size());
+            commands.add(CommandCodec.encode(new Fork(id, at.revision(), micros, null)));
+        }
         return new CommittedEntry(
                 new LogPosition(entryTerm, new LogIndex(at.index() + 1)),
                 ByteBuffer.wrap(EntryCodec.encode(micros, commands)));
@@ -102,9 +109,10 @@ record PromotionEntry(
         settings.put(Founders.SETTING, text(MembershipText.format(founders)));
         settings.put(ArchiveFork.STATUS, Optional.empty());
         settings.put(ArchiveFork.SETTING, Optional.ofNullable(ArchiveFork.leaving(state, micros)));
-        if (!isLossless && Forks.areNeeded(state)) {
+        if (!isLossless && !allowsGap(state)) {
             settings.put(
-                    Forks.setting(state.position()), Optional.of(Forks.value(state.position())));
+                    Forks.gaplessSetting(state.position()),
+                    Optional.of(Forks.gaplessValue(state.position())));
         }
         for (var prefix : List.of(replicas.prefix(), MemberAnnouncements.PREFIX)) {
             state.settings(prefix)
@@ -122,6 +130,10 @@ record PromotionEntry(
                     Optional.of(CascadingReplicas.value(replica, upstream)));
         }
         return settings;
+    }
+
+    private static boolean allowsGap(ReadView state) {
+        return GroupFormat.parse(state.setting(GroupFormat.SETTING)) >= Feature.FORK_GAPS.format();
     }
 
     private static Optional<byte[]> text(String text) {

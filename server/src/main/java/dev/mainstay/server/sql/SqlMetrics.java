@@ -112,9 +112,7 @@ record SqlMetrics(
                 "slot",
                 () ->
                         ofSlots((slot, view) ->
-                                slot.isKept(view)
-                                        ? view.position().lsn() - slot.settled(view).lsn()
-                                        : 0));
+                                slot.isKept(view) ? slot.settled(view).lagBytes(view) : 0));
         metrics.gauges(
                 "slot_lost",
                 "1 if the changes that a replication slot needs are gone.",

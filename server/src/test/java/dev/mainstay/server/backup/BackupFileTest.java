@@ -58,9 +58,12 @@ class BackupFileTest {
         assertThat(header.cluster()).isEqualTo(CLUSTER);
         assertThat(header.index()).isEqualTo(41);
         try (var store = StateImage.open(restored)) {
-            assertThat(store.recomputeDigest().state()).isEqualTo(original.state());
-            assertThat(store.digest().revision()).isEqualTo(original.revision());
-            assertThat(store.position().index()).isEqualTo(42);
+            assertThat(header.digest()).isEqualTo(original.state());
+            assertThat(store.recomputeDigest().hashKv()).isEqualTo(original.hashKv());
+            assertThat(store.forks().gaps())
+                    .singleElement()
+                    .matches(gap -> gap.revision() == original.revision());
+            assertThat(store.position().index()).isEqualTo(43);
             assertThat(store.position().term()).isEqualTo(1);
         }
     }

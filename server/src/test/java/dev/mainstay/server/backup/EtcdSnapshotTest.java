@@ -234,7 +234,11 @@ class EtcdSnapshotTest {
             var whole = folder.resolve("whole");
             var _ = BackupSource.restore(made.file(), whole);
             try (var restored = StateImage.open(whole)) {
-                assertThat(restored.digest().state()).isEqualTo(store.digest().state());
+                // Only the fork of the restore sets the two states apart.
+                assertThat(restored.digest().hashKv()).isEqualTo(store.digest().hashKv());
+                assertThat(restored.forks().gaps())
+                        .singleElement()
+                        .matches(gap -> gap.lsn() == store.position().lsn());
             }
             assertThat(hashOfWhatEtcdReads(made.file())).isEqualTo(store.digest().hashKv());
             assertThat(folder.resolve("scratch")).isDirectoryContaining("glob:**.db");

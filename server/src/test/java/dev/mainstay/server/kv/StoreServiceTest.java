@@ -15,7 +15,14 @@ import dev.mainstay.client.proto.RequestOp;
 import dev.mainstay.client.proto.StoreGrpc;
 import dev.mainstay.client.proto.TransactionId;
 import dev.mainstay.client.proto.TxnRequest;
+import dev.mainstay.server.gateway.Outcome;
 import dev.mainstay.server.gateway.Readiness;
+import dev.mainstay.statemachine.command.Command;
+import dev.mainstay.support.Deadline;
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -61,6 +68,29 @@ class StoreServiceTest {
         gateway.assertLimit(20, 30, () -> within(30).read(READ));
         gateway.assertLimit(20, 30, () -> within(30).outcome(outcome));
         gateway.assertLimit(60, 60, () -> within(3_600).read(READ));
+    }
+
+    @Test
+    void afterAFork_theRevisionsAndOutcomesOfTheLostHistory_areRefused() throws Exception {
+        var gateway = etcd.gateway;
+        var forked = new CompletableFuture<Outcome>();
+        var fork = new Command.Fork(gateway.newId(), gateway.since(), 0, null);
+        gateway.write(fork, Deadline.in(Duration.ofSeconds(30)), forked::complete);
+        forked.get();
+        var lost = READ.getRange().toBuilder().setRevision(5).build();
+        var txn = TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestRange(lost));
+        txn.addAllSuccess(commit().getTxn().getSuccessList());
+        var withToken = READ.toBuilder().setMode(ReadMode.SESSION).setToken(5).build();
+        var question = OutcomeRequest.newBuilder().setId(ID).setSince(5).build();
+        var minLsn = new Metadata();
+        minLsn.put(Metadata.Key.of("x-min-lsn", Metadata.ASCII_STRING_MARSHALLER), "0/FFF");
+        var waiting = etcd.kv().withInterceptors(MetadataUtils.newAttachHeadersInterceptor(minLsn));
+
+        assertThat(error(() -> etcd.kv().range(lost))).contains("has been compacted");
+        assertThat(error(() -> etcd.kv().txn(txn.build()))).contains("has been compacted");
+        assertThat(error(() -> within(30).read(withToken))).startsWith("11 mainstay: the token");
+        assertThat(error(() -> waiting.range(READ.getRange()))).contains("not in the history");
+        assertThat(within(30).outcome(question).getState().name()).isEqualTo("EXPIRED");
     }
 
     /// A reused id must not crash the node: the client would then crash the next node too.

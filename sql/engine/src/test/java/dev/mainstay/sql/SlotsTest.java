@@ -65,7 +65,11 @@ class SlotsTest {
             var pipeline = transactions.store().openPipeline();
             pipeline.send(
                     new PutSetting(
-                            id, fork.revision(), Forks.setting(fork), Forks.value(fork), null),
+                            id,
+                            fork.revision(),
+                            Forks.gaplessSetting(fork),
+                            Forks.gaplessValue(fork),
+                            null),
                     0,
                     _ -> {});
             pipeline.finish();

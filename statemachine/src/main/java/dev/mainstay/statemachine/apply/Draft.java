@@ -7,6 +7,7 @@ import dev.mainstay.statemachine.feed.Change;
 import dev.mainstay.statemachine.feed.RevisionChanges;
 import dev.mainstay.statemachine.mvcc.ChangeRows;
 import dev.mainstay.statemachine.mvcc.ChangeRows.KeyChange;
+import dev.mainstay.statemachine.mvcc.Forks;
 import dev.mainstay.statemachine.mvcc.Hash64;
 import dev.mainstay.statemachine.mvcc.IntentSet;
 import dev.mainstay.statemachine.mvcc.Key;
@@ -37,6 +38,10 @@ final class Draft implements KvSpace {
     /// Changes are kept for at least this many megabytes of LSN, to validate the ranges that
     /// commits have read.
     static final long RECENT_MEGABYTES = 64;
+
+    /// A fork skips so many incarnations, whose transaction ids the lost history may have given
+    /// out.
+    private static final int LOST_INCARNATIONS = 256;
 
     private static final byte[] NOTHING = {};
 
@@ -413,13 +418,44 @@ final class Draft implements KvSpace {
         lsn = Math.max(lsn, begunAt + bytes);
     }
 
+    /// Moves the LSN and the revision over a new gap, at whose end the current transaction commits.
+    /// No transaction outlasts a fork, so the recent bound moves up to the gap.
+    void leaveGap(long wallMicros) {
+        // No client has seen an LSN within this entry, unless a commit has it.
+        long seen = revision == before.position().revision() ? before.position().lsn() : begunAt;
+        var gap = Forks.Gap.after(seen, revision, wallMicros);
+        putSetting(Forks.SETTING, forks().encodeWith(gap));
+        for (long back = 0; back < RECENT_MEGABYTES; back++) {
+            batch.delete(ColumnFamily.META, MetaRows.megabyte((begunAt >> 20) - back));
+            noteMegabyte((gap.endLsn() >> 20) - back);
+        }
+        recentBound = revision;
+        incarnation += LOST_INCARNATIONS;
+        revision = gap.endRevision() - 1;
+        lsn = gap.endLsn();
+        begunAt = lsn;
+    }
+
+    private Forks forks() {
+        return Forks.decode(setting(Forks.SETTING));
+    }
+
+    @Override
+    public boolean isLost(long wanted) {
+        return forks().atRevision(wanted) != null;
+    }
+
+    private void noteMegabyte(long number) {
+        megabytes.put(number, revision);
+        batch.put(ColumnFamily.META, MetaRows.megabyte(number), MetaRows.number(revision));
+    }
+
     /// Records the revision at each megabyte of LSN that the command crossed, and moves the recent
     /// bound to the revision of 64 megabytes ago.
     void endCommand() {
         long reached = lsn >> 20;
         for (long ended = (begunAt >> 20) + 1; ended <= reached; ended++) {
-            megabytes.put(ended, revision);
-            batch.put(ColumnFamily.META, MetaRows.megabyte(ended), MetaRows.number(revision));
+            noteMegabyte(ended);
             long left = ended - RECENT_MEGABYTES;
             if (left > 0) {
                 recentBound = megabyte(left);

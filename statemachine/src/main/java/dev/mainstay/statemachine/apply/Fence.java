@@ -1,6 +1,7 @@
 package dev.mainstay.statemachine.apply;
 
 import dev.mainstay.statemachine.command.Command;
+import dev.mainstay.statemachine.command.Command.Fork;
 import dev.mainstay.statemachine.command.Command.PutSetting;
 import dev.mainstay.statemachine.command.CommandResult;
 import dev.mainstay.statemachine.command.Verdict;
@@ -42,12 +43,16 @@ public final class Fence {
     }
 
     private boolean lifts(Command command, StateMetadata before) {
-        return command instanceof PutSetting put
-                && put.name().equals(SETTING)
-                && put.value() == null
-                && Arrays.equals(put.expected(), value)
-                && put.since() >= before.floors().outcome()
-                && put.since() <= before.position().revision();
+        boolean namesFence =
+                command instanceof Fork fork
+                        ? Arrays.equals(fork.fence(), value)
+                        : command instanceof PutSetting put
+                                && put.name().equals(SETTING)
+                                && put.value() == null
+                                && Arrays.equals(put.expected(), value);
+        return namesFence
+                && command.since() >= before.floors().outcome()
+                && command.since() <= before.position().revision();
     }
 
     /// Returns the result of a blocked entry, whose commands may be proposed again.

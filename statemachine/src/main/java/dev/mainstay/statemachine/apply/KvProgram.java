@@ -182,7 +182,8 @@ final class KvProgram {
         if (revision > space.revision()) {
             return Failure.FUTURE_REVISION;
         }
-        return revision > 0 && revision < space.kvFloor() ? Failure.COMPACTED : null;
+        boolean isGone = revision > 0 && (revision < space.kvFloor() || space.isLost(revision));
+        return isGone ? Failure.COMPACTED : null;
     }
 
     /// Returns whether a key would be put twice, or both put and deleted. The etcd API rejects such

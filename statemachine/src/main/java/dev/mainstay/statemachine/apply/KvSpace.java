@@ -14,6 +14,11 @@ interface KvSpace {
 
     long kvFloor();
 
+    /// Returns whether a revision is of a lost history.
+    default boolean isLost(long revision) {
+        return false;
+    }
+
     @Nullable Version get(Key key);
 
     /// Scans the keys in order, including the transaction's own writes.

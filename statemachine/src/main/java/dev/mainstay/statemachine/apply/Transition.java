@@ -7,6 +7,7 @@ import dev.mainstay.statemachine.command.Command.Compact;
 import dev.mainstay.statemachine.command.Command.DiscardIntents;
 import dev.mainstay.statemachine.command.Command.ExpireLease;
 import dev.mainstay.statemachine.command.Command.FoldIntents;
+import dev.mainstay.statemachine.command.Command.Fork;
 import dev.mainstay.statemachine.command.Command.GrantLease;
 import dev.mainstay.statemachine.command.Command.Ingest;
 import dev.mainstay.statemachine.command.Command.KvTxn;
@@ -35,6 +36,7 @@ import dev.mainstay.statemachine.command.Verdict.Voided;
 import dev.mainstay.statemachine.command.VerdictCodec;
 import dev.mainstay.statemachine.mvcc.ClockJumps;
 import dev.mainstay.statemachine.mvcc.CorrectedClock;
+import dev.mainstay.statemachine.mvcc.Forks;
 import dev.mainstay.statemachine.mvcc.IntentOverlay;
 import dev.mainstay.statemachine.mvcc.IntentSet;
 import dev.mainstay.statemachine.mvcc.MetaRows;
@@ -273,6 +275,7 @@ public final class Transition {
                 yield done(draft);
             }
             case PutSetting setting -> putSetting(setting, draft);
+            case Fork fork -> fork(fork, draft);
             case VoidTxn _ -> new Voided(draft.revision());
             case NodeStart _ -> new Started(draft.nextIncarnation(), draft.revision());
             case Stage stage -> {
@@ -359,6 +362,16 @@ public final class Transition {
         }
         draft.putSetting(setting.name(), setting.value());
         return done(draft);
+    }
+
+    private static Verdict fork(Fork fork, Draft draft) {
+        if (!Arrays.equals(draft.setting(Fence.SETTING), fork.fence())) {
+            return failed(Failure.SETTING_CHANGED, draft);
+        }
+        draft.putSetting(Fence.SETTING, null);
+        draft.leaveGap(fork.micros());
+        draft.put(Forks.MARK, new byte[0], 0);
+        return draft.finishTransaction(fork.id(), true);
     }
 
     private static Verdict done(Draft draft) {

@@ -175,6 +175,13 @@ public sealed interface Command {
             TxnId id, long since, String name, byte @Nullable [] value, byte @Nullable [] expected)
             implements Command {}
 
+    /// Continues a state whose later commits may have been lost: the LSN and the revision jump
+    /// ahead, as `Forks` explains. Also lifts the fence.
+    ///
+    /// @param micros the wall-clock time
+    /// @param fence the value that the fence must have; null if there must be none
+    record Fork(TxnId id, long since, long micros, byte @Nullable [] fence) implements Command {}
+
     /// Reserves an id that has not been applied yet, so that its transaction can never commit
     /// later.
     record VoidTxn(TxnId id, long since) implements Command {}

@@ -7,6 +7,7 @@ import dev.mainstay.statemachine.command.Command.DiscardIntents;
 import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.command.Command.ExpireLease;
 import dev.mainstay.statemachine.command.Command.FoldIntents;
+import dev.mainstay.statemachine.command.Command.Fork;
 import dev.mainstay.statemachine.command.Command.GrantLease;
 import dev.mainstay.statemachine.command.Command.Ingest;
 import dev.mainstay.statemachine.command.Command.KvTxn;
@@ -59,6 +60,7 @@ public final class CommandCodec {
     private static final int COMMIT_INTENTS = 17;
     private static final int FOLD_INTENTS = 18;
     private static final int DISCARD_INTENTS = 19;
+    private static final int FORK = 20;
 
     /// Commit flag: staged parts precede the commit.
     private static final int HAS_PARTS = 1;
@@ -137,6 +139,7 @@ public final class CommandCodec {
             }
             case FoldIntents fold -> sink.varint(fold.txn()).varint(fold.keys());
             case DiscardIntents discard -> sink.varint(discard.txn());
+            case Fork fork -> optional(fork.fence(), sink.varint(fork.micros()));
             case Purge purge -> {
                 writes(purge.writes(), sink);
                 expects(purge.expects(), sink);
@@ -181,6 +184,7 @@ public final class CommandCodec {
             case CommitIntents _ -> COMMIT_INTENTS;
             case FoldIntents _ -> FOLD_INTENTS;
             case DiscardIntents _ -> DISCARD_INTENTS;
+            case Fork _ -> FORK;
             case Purge _ -> PURGE;
             case Ingest _ -> INGEST;
         };
@@ -219,6 +223,7 @@ public final class CommandCodec {
             case COMMIT_INTENTS -> new CommitIntents(commit(id, since, source), source.varint());
             case FOLD_INTENTS -> new FoldIntents(id, since, source.varint(), number(source));
             case DISCARD_INTENTS -> new DiscardIntents(id, since, source.varint());
+            case FORK -> new Fork(id, since, source.varint(), optional(source));
             case PURGE ->
                     new Purge(id, since, writes(source), expects(source), KvTxnCodec.range(source));
             default -> throw source.malformedBehind(source.offset() - 1, "unknown kind: " + kind);

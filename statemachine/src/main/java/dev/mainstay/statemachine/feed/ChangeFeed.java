@@ -1,5 +1,6 @@
 package dev.mainstay.statemachine.feed;
 
+import dev.mainstay.statemachine.mvcc.Forks;
 import dev.mainstay.statemachine.mvcc.Version;
 import dev.mainstay.statemachine.tuning.Thresholds;
 import java.util.ArrayList;
@@ -52,14 +53,18 @@ public final class ChangeFeed implements Feed {
         notifyListeners(newestRevision);
     }
 
-    /// Publishes revisions that the store has written, which must directly follow [#newest], and
-    /// the current KV floor.
+    /// Publishes revisions that the store has written, which follow [#newest], and the current KV
+    /// floor.
     public void publish(List<RevisionChanges> revised, long newKvFloor) {
         long last;
         synchronized (lock) {
             for (var one : revised) {
                 assert one.revision() == newest + 1
+                                || one.changes().getFirst().key().equals(Forks.MARK)
                         : "revision " + one.revision() + " after " + newest;
+                if (one.revision() != newest + 1) {
+                    ring.clear();
+                }
                 newest = one.revision();
                 ring.add(one, bytes(one));
             }

@@ -28,7 +28,7 @@ public final class History {
 
     /// Returns the LSN after which the history is complete.
     public long begin() {
-        long floor = metadata.floors().history();
+        long floor = forks().floor(metadata.floors().history());
         try (var changes = ChangeRows.walk(reader.rows(), floor)) {
             // The floor's own row stays. If there is none, nothing was ever deleted.
             var first = changes.nextPart();
@@ -61,9 +61,10 @@ public final class History {
     /// Returns the LSN at which `revision` became visible, or 0 for the state's initial revision.
     /// `revision` must be at least the history floor.
     public long lsnOf(long revision) {
-        try (var changes = ChangeRows.walk(reader.rows(), revision)) {
+        long own = forks().floor(revision);
+        try (var changes = ChangeRows.walk(reader.rows(), own)) {
             var first = changes.nextPart();
-            return first != null && first.revision() == revision ? first.lsn() : 0;
+            return first != null && first.revision() == own ? first.lsn() : 0;
         }
     }
 
@@ -80,7 +81,9 @@ public final class History {
     public long revisionAt(long lsn) {
         try (var changes = after(lsn)) {
             var next = changes.nextPart();
-            return next == null ? metadata.position().revision() : next.revision() - 1;
+            return next == null
+                    ? metadata.position().revision()
+                    : forks().floor(next.revision() - 1);
         }
     }
 
@@ -157,7 +160,11 @@ public final class History {
                 low = middle;
             }
         }
-        return low;
+        return Math.max(lowest, forks().floor(low));
+    }
+
+    private Forks forks() {
+        return Forks.decode(reader.setting(Forks.SETTING));
     }
 
     public ClockJumps clockJumps() {

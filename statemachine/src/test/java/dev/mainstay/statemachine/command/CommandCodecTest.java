@@ -346,6 +346,8 @@ class CommandCodecTest {
                 "0111" + NODE + "02" + "03010403" + "000000" + "ac02");
         golden.put(new FoldIntents(BY_NODE, 2, 300, 5), "0112" + NODE + "02ac0205");
         golden.put(new DiscardIntents(BY_NODE, 2, 300), "0113" + NODE + "02ac02");
+        golden.put(
+                new Command.Fork(BY_NODE, 2, 300, new byte[] {7}), "0114" + NODE + "02ac02010107");
     }
 
     @Test

@@ -15,10 +15,10 @@ import java.util.Objects;
 
 /// Finds the one state that a target means among the timelines of an archive, or refuses.
 ///
-/// Each position of a lineage has an *owner*: the timeline whose cluster made that state. LSNs and
-/// indexes are used again after a fork, so a target with two owners names two states. A timeline
-/// owns its positions even where they cannot be restored; otherwise a missing base backup would
-/// silently turn the target into another cluster's state.
+/// Each position of a lineage has an *owner*: the timeline whose cluster made that state. Both
+/// sides of a fork span the LSNs and indexes after it, so a target with two owners names two
+/// states. A timeline owns its positions even where they cannot be restored; otherwise a missing
+/// base backup would silently turn the target into another cluster's state.
 record TimelineChoice(
         TimelineTree tree, List<ArchivedTimeline> candidates, RecoveryProgress progress) {
 

@@ -8,6 +8,7 @@ import dev.mainstay.statemachine.feed.CompactedException;
 import dev.mainstay.statemachine.feed.Feed;
 import dev.mainstay.statemachine.feed.FeedCursor;
 import dev.mainstay.statemachine.feed.RevisionChanges;
+import dev.mainstay.statemachine.mvcc.Forks;
 import dev.mainstay.support.Deadline;
 import io.grpc.Status;
 import java.time.Duration;
@@ -174,6 +175,11 @@ final class WatchDispatcher implements Runnable, Feed.Listener, CatchUp.Host {
         }
         for (var revised : batch) {
             assert revised.revision() > dispatched : revised.revision() + " after " + dispatched;
+            if (revised.revision() > dispatched + 1) {
+                // A watch may have begun ahead of this node, in a history that is lost now.
+                var forks = gateway.forks();
+                List.copyOf(synced.all()).forEach(watcher -> cancelIfLost(watcher, forks));
+            }
             synced.spread(revised, this::deliver);
             dispatched = revised.revision();
         }
@@ -192,6 +198,16 @@ final class WatchDispatcher implements Runnable, Feed.Listener, CatchUp.Host {
             }
         }
         restartAt(Math.max(floor, dispatched + 1));
+    }
+
+    /// Cancels a watch that resumes after a revision of a lost history, and returns whether it did.
+    private boolean cancelIfLost(Watcher watcher, Forks forks) {
+        var gap = forks.atRevision(watcher.next - 1);
+        if (gap == null || watcher.next == gap.endRevision()) {
+            return false;
+        }
+        compacted(watcher, gap.endRevision());
+        return true;
     }
 
     private void closeCursor() {
@@ -303,6 +319,9 @@ final class WatchDispatcher implements Runnable, Feed.Listener, CatchUp.Host {
 
     /// Registers a new watch, starting at its `next` revision.
     void add(Watcher watcher) {
+        if (cancelIfLost(watcher, gateway.forks())) {
+            return;
+        }
         watcher.stream().watchers().put(watcher.id(), watcher);
         if (watcher.next > dispatched) {
             join(watcher);

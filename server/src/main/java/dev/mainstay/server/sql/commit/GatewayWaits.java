@@ -11,6 +11,7 @@ import dev.mainstay.sql.error.ClusterWait;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.error.WaitEvent;
+import dev.mainstay.sql.txn.LostPositions;
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.support.Deadline;
 import dev.mainstay.support.LsnText;
@@ -49,16 +50,18 @@ final class GatewayWaits {
     }
 
     void awaitPosition(long lsn) {
-        if (Long.compareUnsigned(lsn(), lsn) >= 0) {
+        if (lsn == 0) {
             return;
         }
-        if (!ClusterWait.of(WaitEvent.LOG_APPLY, timeout)
-                .until(APPLY_POLL, () -> Long.compareUnsigned(lsn(), lsn) >= 0)) {
+        if (Long.compareUnsigned(lsn(), lsn) < 0
+                && !ClusterWait.of(WaitEvent.LOG_APPLY, timeout)
+                        .until(APPLY_POLL, () -> Long.compareUnsigned(lsn(), lsn) >= 0)) {
             throw new SqlException(
                             SqlState.QUERY_CANCELED,
                             "timed out while waiting for target LSN " + LsnText.of(lsn))
                     .withDetail("This node has replayed up to " + LsnText.of(lsn()) + ".");
         }
+        LostPositions.checkLsn(gateway.forks(), lsn);
     }
 
     private long lsn() {

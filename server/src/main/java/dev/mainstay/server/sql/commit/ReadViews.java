@@ -10,6 +10,7 @@ import dev.mainstay.sql.txn.lock.LockOwner.LostException;
 import dev.mainstay.sql.txn.store.Recency;
 import dev.mainstay.sql.txn.store.Recency.WhenStale;
 import dev.mainstay.sql.txn.store.ReplayControl;
+import dev.mainstay.statemachine.mvcc.Forks;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.support.Deadline;
 import java.time.Duration;
@@ -42,7 +43,8 @@ final class ReadViews {
     ReadView open(Recency recency) {
         var paused = recency.mode() == Recency.Mode.LOCAL ? replay.view() : null;
         if (paused != null) {
-            if (Long.compareUnsigned(paused.position().lsn(), recency.lsn()) >= 0) {
+            if (Long.compareUnsigned(paused.position().lsn(), recency.lsn()) >= 0
+                    && Forks.of(paused).atLsn(recency.lsn()) == null) {
                 return paused;
             }
             paused.close();

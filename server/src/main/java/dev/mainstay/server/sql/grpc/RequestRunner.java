@@ -12,6 +12,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.error.WaitEvent;
 import dev.mainstay.sql.session.RunningStatement;
 import dev.mainstay.sql.session.Session;
+import dev.mainstay.sql.txn.LostPositions;
 import dev.mainstay.support.Deadline;
 import io.grpc.Status;
 import java.util.concurrent.CompletableFuture;
@@ -90,7 +91,10 @@ final class RequestRunner {
                             : "the field commit needs a transaction that the field begin has"
                                     + " begun");
         }
-        awaitRevision(request.getMinRevision());
+        if (request.getMinRevision() != 0) {
+            awaitRevision(request.getMinRevision());
+            LostPositions.checkRevision(gateway.forks(), request.getMinRevision());
+        }
         if (begins) {
             runOwn("BEGIN");
         }

@@ -14,11 +14,14 @@ import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.feed.Feed;
+import dev.mainstay.statemachine.mvcc.Forks;
 import dev.mainstay.support.Deadline;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /// A gateway that has a feed and a leader, or none; it carries out nothing.
 public final class TestGateway implements Gateway, AutoCloseable {
@@ -30,6 +33,7 @@ public final class TestGateway implements Gateway, AutoCloseable {
     private final ExecutorService storage = Executors.newFixedThreadPool(2);
     private volatile boolean hasLeader = true;
     private volatile boolean isDiskFull;
+    private volatile Supplier<Forks> forks = () -> new Forks(List.of());
     private volatile long term = 3;
     private volatile Readiness readiness = Readiness.READY;
 
@@ -51,6 +55,15 @@ public final class TestGateway implements Gateway, AutoCloseable {
 
     public void readiness(Readiness answer) {
         readiness = answer;
+    }
+
+    void forks(Supplier<Forks> source) {
+        forks = source;
+    }
+
+    @Override
+    public Forks forks() {
+        return forks.get();
     }
 
     @Override

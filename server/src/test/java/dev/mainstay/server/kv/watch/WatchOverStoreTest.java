@@ -101,6 +101,31 @@ class WatchOverStoreTest {
         }
     }
 
+    @Test
+    void aWatch_leadsAcrossAFork_unlessItResumesInTheLostHistory() {
+        rig.gateway().forks(store::forks);
+        write(put("a", "kept"));
+        var early = rig.stream();
+        early.create("a", create -> create.setStartRevision(3));
+        early.create("a", create -> create.setStartRevision(4));
+        early.awaitResponses(2);
+        apply(new Command.Fork(id(), revision(), 0, null));
+        long resumed = revision();
+        write(put("a", "new"));
+        var late = rig.stream();
+        late.create("a", create -> create.setStartRevision(3));
+        late.create("a", create -> create.setStartRevision(4));
+
+        for (var stream : List.of(early, late)) {
+            assertThat(stream.awaitStory(0, 1)).containsExactly("a@" + (resumed + 1));
+            assertThat(stream.awaitResponses(4))
+                    .filteredOn(response -> response.getCanceled())
+                    .singleElement()
+                    .matches(response -> response.getWatchId() == 1)
+                    .matches(response -> response.getCompactRevision() == resumed);
+        }
+    }
+
     private static void assertPreviousIsTheOneBefore(Event event) {
         long revision = event.getKv().getModRevision();
         assertThat(event.getKv().getValue().toStringUtf8()).isEqualTo("value " + (revision - 2));

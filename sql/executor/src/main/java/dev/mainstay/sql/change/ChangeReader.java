@@ -7,9 +7,11 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.WaitEvent;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.service.ChangeHistory.Request;
+import dev.mainstay.sql.txn.LostPositions;
 import dev.mainstay.statemachine.feed.Feed;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.support.Deadline;
+import dev.mainstay.support.LsnText;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
@@ -57,6 +59,7 @@ final class ChangeReader implements Iterator<@Nullable Object> {
             first = new InitialSnapshot(transaction, forms(), wanted, present, history.lsn());
             return;
         }
+        checkReached(after);
         history = new HistoryReader(after);
         try (var view = tables.transactions.store().open()) {
             wanted =
@@ -65,6 +68,18 @@ final class ChangeReader implements Iterator<@Nullable Object> {
                             tables.transactions.store(),
                             catalogAtBegin(view),
                             request.tables());
+        }
+    }
+
+    /// Refuses a position beyond the cluster's, which would hide the commits until then. A standby
+    /// cluster may just lag behind the node that has given out the position.
+    private void checkReached(long after) {
+        var store = tables.transactions.store();
+        if (Long.compareUnsigned(after, store.lsn()) > 0 && !store.isReadOnly()) {
+            RevisionLsns.catchUp(tables.transactions);
+            if (Long.compareUnsigned(after, store.lsn()) > 0) {
+                throw LostPositions.foreign("position " + LsnText.of(after));
+            }
         }
     }
 

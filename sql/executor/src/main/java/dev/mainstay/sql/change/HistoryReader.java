@@ -2,8 +2,10 @@ package dev.mainstay.sql.change;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.txn.LostPositions;
 import dev.mainstay.statemachine.mvcc.ChangeRows.ChangeSet;
 import dev.mainstay.statemachine.mvcc.ChangeRows.KeyChange;
+import dev.mainstay.statemachine.mvcc.Forks;
 import dev.mainstay.statemachine.mvcc.HistoryHorizon;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.ReadView;
@@ -85,8 +87,10 @@ public final class HistoryReader {
         return open != null;
     }
 
-    /// Throws 72000 if the view lacks some of the history that is still to be read.
+    /// Throws 72000 if the view lacks some of the history that is still to be read, or if the
+    /// position is of a lost history.
     private void checkKept(ReadView view) {
+        LostPositions.checkLsn(Forks.of(view), lsn);
         checkNotBefore(view.history().begin());
     }
 

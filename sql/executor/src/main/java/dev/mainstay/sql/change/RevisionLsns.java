@@ -4,7 +4,9 @@ import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.Isolation;
+import dev.mainstay.sql.txn.LostPositions;
 import dev.mainstay.sql.txn.TransactionManager;
+import dev.mainstay.statemachine.mvcc.Forks;
 import dev.mainstay.statemachine.mvcc.Position;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.support.LsnText;
@@ -22,6 +24,7 @@ final class RevisionLsns {
             throw absent(what);
         }
         try (var view = reaching(transactions, what, now -> now.revision() >= revision)) {
+            LostPositions.checkRevision(Forks.of(view), revision);
             if (revision < view.historyFloor()) {
                 throw gone(what);
             }
@@ -33,6 +36,7 @@ final class RevisionLsns {
         var what = "position " + LsnText.of(lsn);
         try (var view =
                 reaching(transactions, what, now -> Long.compareUnsigned(now.lsn(), lsn) >= 0)) {
+            LostPositions.checkLsn(Forks.of(view), lsn);
             if (lsn < view.history().begin()) {
                 throw gone(what);
             }
@@ -57,7 +61,7 @@ final class RevisionLsns {
         return view;
     }
 
-    private static void catchUp(TransactionManager transactions) {
+    static void catchUp(TransactionManager transactions) {
         var strict = transactions.begin(Isolation.READ_COMMITTED, true, 0);
         try {
             strict.beginStatement(true);

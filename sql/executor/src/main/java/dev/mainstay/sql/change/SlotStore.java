@@ -249,14 +249,13 @@ public final class SlotStore {
 
     /// Returns the slots beyond a limit, and those whose history was discarded for lack of space.
     private List<StoredSlot> beyond(ReadView view, long bytes, Set<String> idle) {
-        long lsn = view.position().lsn();
         return StoredSlot.all(view).stream()
                 .filter(slot -> slot.revision() != 0)
                 .filter(slot ->
                         !slot.isKept(view)
                                 || (bytes >= 0
-                                        && lsn - slot.lsn() > bytes
-                                        && lsn - slot.settled(view).lsn() > bytes)
+                                        && slot.lagBytes(view) > bytes
+                                        && slot.settled(view).lagBytes(view) > bytes)
                                 || (idle.contains(slot.name()) && !isActive(slot)))
                 .toList();
     }

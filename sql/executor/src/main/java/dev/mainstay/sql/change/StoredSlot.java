@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /// A replication slot as it is stored, under its name in [Keyspace#SLOTS]. The value of a permanent
@@ -161,15 +162,24 @@ public record StoredSlot(
         return revision != 0 && revision >= view.historyFloor();
     }
 
+    /// Returns the bytes of commands after the slot's position.
+    public long lagBytes(ReadView view) {
+        return Forks.of(view).bytesBetween(lsn, view.position().lsn());
+    }
+
     /// Throws if the consumer may have read commits that a [fork][Forks] has dropped. A slot that
-    /// was stored after the fork has passed this check before.
+    /// was stored after the fork has passed this check before, unless its consumer is in a gap.
     ///
     /// @param position up to where the consumer has read; 0 if it does not say
     /// @return whether the slot is older than a fork, and must be stored before it is read
     public boolean checkForks(ReadView view, long position) {
         var record = Objects.requireNonNull(view.record(key()));
-        var fork = Forks.firstAfter(view, VersionRecords.modRevision(record));
-        if (fork.isEmpty() || definition.plugin() == null) {
+        var gap = Forks.of(view).atLsn(position);
+        var fork =
+                gap == null
+                        ? Forks.firstAfter(view, VersionRecords.modRevision(record))
+                        : OptionalLong.of(gap.lsn());
+        if (fork.isEmpty()) {
             return false;
         }
         if (position != 0 && Long.compareUnsigned(position, fork.getAsLong()) <= 0) {

@@ -7,6 +7,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.statemachine.mvcc.ClockJumps;
+import dev.mainstay.statemachine.mvcc.Forks;
 import dev.mainstay.statemachine.mvcc.HistoryHorizon;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.support.LsnText;
@@ -53,6 +54,7 @@ public record PointInTime(boolean isLsn, long value, String text) {
         }
         var history = view.history();
         if (isLsn) {
+            LostPositions.checkLsn(Forks.of(view), value);
             return history.revisionAt(Math.max(value, history.begin()));
         }
         long lowest = Math.max(1, view.historyFloor());

@@ -289,6 +289,10 @@ public final class TransactionManager {
     /// takes precedence, because a commit that got no reply may have succeeded.
     public @Nullable TransactionStatus status(long id) {
         var own = ids.status(id);
+        if (own == TransactionStatus.COMMITTED) {
+            // The log may have annulled an id under which the transaction did not commit.
+            return own;
+        }
         store.open(Recency.STRICT).close();
         var decided = store.status(new TxnId(0, id));
         return decided == null ? own : decided;

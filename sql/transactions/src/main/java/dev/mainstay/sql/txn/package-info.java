@@ -14,8 +14,8 @@
 /// - Which locks a transaction takes: [KeyLocks], [WriterLocks], [TablesInUse], [SlotLock],
 ///   [LoadLocks], [TablesRead].
 /// - Committing: [TransactionCommit], [RangeValidation], [IntentStaging], [IdempotencyKey],
-///   [IdempotencyKeys], [TransactionKeys], [DatabaseWideKeys], [OutcomeSweep], [AsyncCommits],
-///   [AsyncCommitWindow], [EarlyLockRelease], [Predecessors].
+///   [IdempotencyKeys], [TransactionKeys], [DatabaseWideKeys], [OutcomeSweep], [LostPositions],
+///   [AsyncCommits], [AsyncCommitWindow], [EarlyLockRelease], [Predecessors].
 /// - Ids: [TransactionId], [LocalTransactionIds].
 ///
 /// `DESIGN.md` in this folder has the invariants, and the reasons for them.

@@ -12,6 +12,7 @@ import dev.mainstay.sql.session.RunningStatement;
 import dev.mainstay.sql.session.SessionContext;
 import dev.mainstay.sql.session.statement.UtilityColumns;
 import dev.mainstay.sql.setting.SettingRules;
+import dev.mainstay.sql.txn.LostPositions;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
@@ -59,6 +60,7 @@ final class WaitCommand {
         }
         var rows = new ArrayList<@Nullable Object[]>();
         rows.add(new @Nullable Object[] {await(target, options)});
+        LostPositions.checkLsn(context.node.transactions().store(), target);
         return RunningStatement.of(UtilityColumns.WAIT, rows.iterator(), "WAIT");
     }
 
