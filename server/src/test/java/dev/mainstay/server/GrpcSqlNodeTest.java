@@ -5,6 +5,7 @@ import static dev.mainstay.server.GrpcSqlSession.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.client.Mainstay;
+import dev.mainstay.client.Sql;
 import dev.mainstay.client.proto.AuthEnableRequest;
 import dev.mainstay.client.proto.AuthGrpc;
 import dev.mainstay.client.proto.AuthUserGrantRoleRequest;
@@ -78,6 +79,7 @@ class GrpcSqlNodeTest {
                 var root = client(place).user("root", "secret").connect()) {
             anonymous.sql().execute("create table t (); create role root login password 'secret'");
             var auth = AuthGrpc.newBlockingStub(channel);
+            checkCreateroleCannotTakeOverEtcdRoot(anonymous.sql(), auth);
             var _ =
                     auth.userGrantRole(
                             AuthUserGrantRoleRequest.newBuilder()
@@ -94,6 +96,22 @@ class GrpcSqlNodeTest {
         } finally {
             channel.shutdownNow();
         }
+    }
+
+    private static void checkCreateroleCannotTakeOverEtcdRoot(
+            Sql sql, AuthGrpc.AuthBlockingStub auth) throws InterruptedException {
+        sql.execute("create role maker createrole; create role ops login password 'old'");
+        var takeOver = "set local role maker; alter role ops login password 'known'";
+        sql.execute(takeOver);
+        var _ =
+                auth.userGrantRole(
+                        AuthUserGrantRoleRequest.newBuilder()
+                                .setUser("ops")
+                                .setRole("root")
+                                .build());
+        assertFails("42501", () -> sql.execute(takeOver));
+        sql.execute("alter role ops nologin");
+        assertFails("42501", () -> sql.execute(takeOver));
     }
 
     @Test

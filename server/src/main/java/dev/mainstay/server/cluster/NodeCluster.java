@@ -30,8 +30,10 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -68,12 +70,14 @@ public final class NodeCluster implements Cluster {
     /// @param settings see [Cluster#nodeSettings]
     /// @param joinOptions the options that follow the address in the command that starts a new
     ///   member
+    /// @param etcdRoles see [Cluster#etcdRoles]
     public record LocalNode(
             @Nullable ArchiveService archive,
             Supplier<List<HbaRuleRow>> hbaRules,
             Map<String, String> settings,
             Supplier<String> joinOptions,
-            Function<List<Member>, List<String>> clockProblems) {}
+            Function<List<Member>, List<String>> clockProblems,
+            BiFunction<Integer, String, Set<String>> etcdRoles) {}
 
     /// @param transport reaches every member, this one included
     public NodeCluster(
@@ -100,6 +104,11 @@ public final class NodeCluster implements Cluster {
         var now = store.position();
         past.add(now);
         applyRate.add(System.nanoTime(), now.lsn(), store);
+    }
+
+    @Override
+    public Set<String> etcdRoles(int oid, String name) {
+        return local.etcdRoles.apply(oid, name);
     }
 
     @Override

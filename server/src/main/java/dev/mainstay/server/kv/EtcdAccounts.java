@@ -4,7 +4,9 @@ import com.google.protobuf.ByteString;
 import dev.mainstay.client.proto.Role;
 import dev.mainstay.client.proto.User;
 import dev.mainstay.statemachine.mvcc.ReadView;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 
 /// Users and roles as a snapshot of etcd holds them. A password that is no [BcryptHash] is dropped,
@@ -51,5 +53,20 @@ public record EtcdAccounts(boolean isOn, List<User> users, List<Role> roles) {
         roles.forEach(role -> rolesByName.put(role.getName().toStringUtf8(), role));
         return AccountStore.encode(
                 new Accounts(isOn, 1, ByteString.EMPTY, usersByName, rolesByName));
+    }
+
+    /// Returns the roles that were granted to the account of a SQL role, also while that role may
+    /// not log in. A user that is not linked to a SQL role yet is found by its name.
+    public static Set<String> rolesOf(int oid, String name, ReadView view) {
+        var roles = new HashSet<String>();
+        AccountStore.decode(view.setting(SETTING))
+                .users()
+                .forEach((own, user) -> {
+                    var link = RoleLink.of(user);
+                    if (link == null ? own.equals(name) : link.role() == oid) {
+                        roles.addAll(user.getRolesList());
+                    }
+                });
+        return roles;
     }
 }

@@ -17,6 +17,7 @@ import dev.mainstay.server.gateway.FormatGate;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.MemberConditions;
 import dev.mainstay.server.job.Jobs;
+import dev.mainstay.server.kv.EtcdAccounts;
 import dev.mainstay.server.pgwire.CancelForwarder;
 import dev.mainstay.server.pgwire.PasswordLogin;
 import dev.mainstay.server.pgwire.PgPort;
@@ -141,7 +142,7 @@ public final class SqlServer implements AutoCloseable {
         var eventLog = eventLog(identity, gateway, dependencies, leaders);
         var digestCheck = new DigestCheck(gateway, dependencies.renew);
         var log = new LogStatistics(dependencies.gauges, identity.entryDirectory(), store.times());
-        var local = describeNode(config, dependencies, access);
+        var local = describeNode(config, dependencies, access, gateway);
         var cluster =
                 new NodeCluster(
                         gateway,
@@ -204,13 +205,18 @@ public final class SqlServer implements AutoCloseable {
     }
 
     private static NodeCluster.LocalNode describeNode(
-            NodeConfig config, Dependencies dependencies, AccessControl access) {
+            NodeConfig config, Dependencies dependencies, AccessControl access, Gateway gateway) {
         return new NodeCluster.LocalNode(
                 dependencies.archiver.service(),
                 () -> HbaFileRules.of(access),
                 config.asPostgresSettings(),
                 () -> ConfiguredTls.joinOptions(config),
-                dependencies.clocks::problems);
+                dependencies.clocks::problems,
+                (oid, name) -> {
+                    try (var view = gateway.store().openReadView()) {
+                        return EtcdAccounts.rolesOf(oid, name, view);
+                    }
+                });
     }
 
     private static MemberPoll.Transport transport(Identity identity, Dependencies dependencies) {

@@ -43,6 +43,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /// A private leader for the warm-up: a node's own classes from the wire protocol down to RocksDB,
@@ -148,7 +149,12 @@ final class ScratchNode implements AutoCloseable {
                 new NodeCluster(
                         gateway,
                         new NodeCluster.LocalNode(
-                                null, List::of, Map.of(), () -> "", _ -> List.of()),
+                                null,
+                                List::of,
+                                Map.of(),
+                                () -> "",
+                                _ -> List.of(),
+                                (_, _) -> Set.of()),
                         (member, _) -> noPeer(member),
                         new EventLog(gateway, () -> -1, gateway::offer),
                         new DigestCheck(gateway, () -> {}),

@@ -57,6 +57,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -409,7 +410,8 @@ class SqlReplicationTest {
     private static NodeCluster cluster(LiveMember member) {
         return new NodeCluster(
                 member.gateway(),
-                new NodeCluster.LocalNode(null, List::of, Map.of(), () -> "", _ -> List.of()),
+                new NodeCluster.LocalNode(
+                        null, List::of, Map.of(), () -> "", _ -> List.of(), (_, _) -> Set.of()),
                 (other, request) ->
                         other.id().equals(member.id())
                                 ? member.remoteSessions().answerLocally(request.encode())
