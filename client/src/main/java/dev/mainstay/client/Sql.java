@@ -10,6 +10,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Runs SQL over the gRPC connections of a [Database]. Immutable and thread-safe.
@@ -34,6 +35,9 @@ public final class Sql {
 
     /// The errors of a statement that cannot run in a transaction block, or that commits by itself.
     private static final Set<String> NEEDS_NO_TRANSACTION = Set.of("25001", "2D000");
+
+    private static final Set<String> NO_POSITION = Set.of("42883", "72000", "22023");
+    private static final Pattern COMMIT_KEY = Pattern.compile("(?s)(.*)@([0-9]{1,18})");
 
     private final SqlOptions options;
 
@@ -85,24 +89,27 @@ public final class Sql {
     /// `INSERT … RETURNING`, is committed first.
     public SqlRows query(String text, @Nullable Object... parameters) throws InterruptedException {
         var query = SqlCommand.of(text, parameters);
-        return new SqlRetries(options, null).run(attempt -> start(attempt, query));
+        return retries().run(attempt -> start(attempt, query));
     }
 
     private SqlRows start(SqlAttempt attempt, SqlCommand query) throws InterruptedException {
-        return SqlRows.start(attempt, query, () -> list(query, null));
+        return SqlRows.start(attempt, query, () -> list(query, retries().afterRun()));
     }
 
-    private List<SqlRow> list(SqlCommand query, @Nullable NodeConnection failed)
-            throws InterruptedException {
-        return new SqlRetries(options, failed)
-                .run(attempt -> start(attempt, query).fetchAll().toList());
+    private List<SqlRow> list(SqlCommand query, SqlRetries retries) throws InterruptedException {
+        return retries.run(attempt -> start(attempt, query).fetchAll().toList());
+    }
+
+    private SqlRetries retries() {
+        return new SqlRetries(options, null);
     }
 
     /// Runs a statement, and returns the number of rows that it has changed or returned. A text
     /// without parameters may hold several statements.
     ///
     /// A statement that cannot run in a transaction, such as `CREATE DATABASE` or the call of a
-    /// procedure that commits, runs without one and is never repeated.
+    /// procedure that commits, runs without one. It is repeated only if it has certainly committed
+    /// nothing, and an error after one of its commits has [MainstayException#isMaybeCommitted].
     public long execute(String text, @Nullable Object... parameters) throws InterruptedException {
         return run(SqlCommand.of(text, parameters));
     }
@@ -114,7 +121,9 @@ public final class Sql {
             if (!NEEDS_NO_TRANSACTION.contains(e.sqlState())) {
                 throw e;
             }
-            var retries = new SqlRetries(options.with(SqlLogin.Builder::clearRequireLeader), null);
+            var retries =
+                    new SqlRetries(options.with(SqlLogin.Builder::clearRequireLeader), null)
+                            .afterRun();
             return SqlTransaction.lastCount(retries.run(it -> it.runWithoutTransaction(command)));
         }
     }
@@ -128,8 +137,7 @@ public final class Sql {
 
     /// Runs statements in order, in one transaction, and returns their row counts.
     public List<Long> batch(List<SqlCommand> commands) throws InterruptedException {
-        return new SqlRetries(options, null)
-                .run(attempt -> new SqlTransaction(attempt).run(it -> it.batch(commands)));
+        return retries().run(attempt -> new SqlTransaction(attempt).run(it -> it.batch(commands)));
     }
 
     /// Runs `body` in a SERIALIZABLE transaction, commits it, and returns the result of the
@@ -140,11 +148,15 @@ public final class Sql {
     public <T extends @Nullable Object, E extends Exception> T inTransaction(Body<T, E> body)
             throws E, InterruptedException {
         return new SqlRetries(options.forClosure(), null)
+                .ofClosure()
                 .<T, E>run(attempt -> new SqlTransaction(attempt).run(body));
     }
 
     /// Settles the outcome of the transaction with this [SqlStateException#commitKey]. The result
-    /// is final. Ask within `ha.outcome_retention`, which is an hour by default.
+    /// is final. Ask within `ha.outcome_retention`, which is an hour by default, and as the same
+    /// role in the same database.
+    ///
+    /// @throws SqlStateException with 08007 if the cluster no longer knows the outcome
     public boolean isCommitted(String commitKey) throws InterruptedException {
         return isCommitted(commitKey, null);
     }
@@ -153,18 +165,52 @@ public final class Sql {
             throws InterruptedException {
         // The application's limits must not end the question.
         var patient = withSetting("statement_timeout", "0").withSetting("transaction_timeout", "0");
-        var question = SqlCommand.of("SELECT ha.outcome($1)", commitKey);
-        var outcome = patient.list(question, failed).get(0).text("outcome");
+        var parts = COMMIT_KEY.matcher(commitKey);
+        var key = parts.matches() ? parts.group(1) : commitKey;
+        var outcome =
+                parts.matches()
+                        ? patient.outcome(key, Long.parseLong(parts.group(2)), failed)
+                        : null;
         if (outcome == null) {
-            throw new SqlStateException("55000", "the cluster has forgotten the outcome", null);
+            outcome = patient.ask(SqlCommand.of("SELECT ha.outcome($1)", key), failed);
         }
-        return outcome.equals("committed");
+        if (!"committed".equals(outcome) && !"aborted".equals(outcome)) {
+            throw SqlStateException.unknownOutcome(commitKey, null);
+        }
+        return "committed".equals(outcome);
+    }
+
+    /// Returns null if the node cannot use the revision: it is of release 0.5, or its history does
+    /// not have the revision.
+    private @Nullable String outcome(String key, long since, @Nullable NodeConnection failed)
+            throws InterruptedException {
+        try {
+            return ask(
+                    SqlCommand.of("SELECT ha.outcome($1, ha.lsn_of_revision($2))", key, since),
+                    failed);
+        } catch (SqlStateException e) {
+            if (!NO_POSITION.contains(e.sqlState())) {
+                throw e;
+            }
+            return null;
+        }
+    }
+
+    private @Nullable String ask(SqlCommand question, @Nullable NodeConnection failed)
+            throws InterruptedException {
+        return list(question, new SqlRetries(options, failed)).get(0).text(0);
+    }
+
+    /// Joins a key with a revision from before its commit. Without that, a cluster could not tell a
+    /// key that was never committed from one that it has forgotten.
+    static String commitKey(String key, long since) {
+        return key + "@" + since;
     }
 
     /// The asynchronous form of [#query], which reads all rows into memory.
     public CompletionStage<List<SqlRow>> queryAsync(String text, @Nullable Object... parameters) {
         var query = SqlCommand.of(text, parameters);
-        return async(options.shared().statements, () -> list(query, null));
+        return async(options.shared().statements, () -> list(query, retries()));
     }
 
     public CompletionStage<Long> executeAsync(String text, @Nullable Object... parameters) {

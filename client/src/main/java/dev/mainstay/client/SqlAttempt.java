@@ -25,9 +25,12 @@ import org.jspecify.annotations.Nullable;
 /// commit gets no answer has its results when `ha.outcome` says that it was committed.
 final class SqlAttempt {
 
+    private static final SqlCommand LAST_COMMIT = SqlCommand.of("SHOW ha.last_commit_lsn");
+
     private final SqlOptions options;
     private final NodeConnection node;
     private final String password;
+    private final boolean isRepeated;
     private @Nullable SqlStream stream;
     private @Nullable ScramClient scram;
 
@@ -36,7 +39,9 @@ final class SqlAttempt {
 
     private boolean isEnded;
     private boolean hasWritten;
-    private boolean isUnsupported;
+
+    /// The node's revision at the end of the last request.
+    private long since;
 
     /// The key that the application has given the transaction, or empty.
     private String idempotencyKey = "";
@@ -46,7 +51,10 @@ final class SqlAttempt {
 
     private @Nullable SqlStateException lastError;
 
-    SqlAttempt(SqlOptions options, NodeConnection node, String password) {
+    /// @param isRepeated whether the node must refuse what no rollback undoes, because an earlier
+    ///   attempt may have done it
+    SqlAttempt(SqlOptions options, NodeConnection node, String password, boolean isRepeated) {
+        this.isRepeated = isRepeated;
         this.options = options;
         this.node = node;
         this.password = password;
@@ -60,9 +68,9 @@ final class SqlAttempt {
         return hasWritten;
     }
 
-    /// Returns whether the node is of a release without SQL over gRPC.
-    boolean isUnsupported() {
-        return isUnsupported;
+    /// Returns whether a request has reached a connection.
+    boolean wasSent() {
+        return stream != null && stream.wasSent();
     }
 
     /// Returns the error of this attempt that explains an exception of the application's code, or
@@ -89,7 +97,8 @@ final class SqlAttempt {
         }
         if (stream == null) {
             var calls = options.calls();
-            stream = SqlStream.open(calls.cluster().router(), node, calls.pin() != null);
+            stream =
+                    SqlStream.open(calls.cluster().router(), node, calls.pin() != null, isRepeated);
             request.setLogin(options.login()).setMinRevision(options.minRevision());
         }
         isBusy = true;
@@ -107,6 +116,7 @@ final class SqlAttempt {
         if (response.hasDone()) {
             var status = response.getDone().getTransaction();
             options.shared().token.accumulateAndGet(response.getDone().getRevision(), Math::max);
+            since = response.getDone().getRevision();
             isBusy = false;
             idempotencyKey = response.getDone().getIdempotencyKey();
             isEnded = status == SqlDone.TransactionStatus.IDLE;
@@ -143,10 +153,7 @@ final class SqlAttempt {
         var why =
                 node + ": " + Objects.requireNonNullElse(status.getDescription(), status.getCode());
         return switch (status.getCode()) {
-            case UNIMPLEMENTED -> {
-                isUnsupported = true;
-                yield abort("0A000", node + " has no SQL over gRPC, which needs release 0.5", null);
-            }
+            case UNIMPLEMENTED -> abort("0A000", node + " has no SQL over gRPC", null);
             case UNAUTHENTICATED, PERMISSION_DENIED -> abort("28000", why, status.getCause());
             case RESOURCE_EXHAUSTED -> abort("54000", why, status.getCause());
             default -> {
@@ -211,26 +218,34 @@ final class SqlAttempt {
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
-        var key = idempotencyKey.isEmpty() ? request.getCommitKey() : idempotencyKey;
+        var key = Sql.commitKey(request.getCommitKey(), since);
+        var ownKey = idempotencyKey.isEmpty() ? "" : Sql.commitKey(idempotencyKey, since);
         write(request);
         try {
             var unused = counts();
         } catch (InterruptedException e) {
-            throw unknown(key, e);
+            throw unknown(ownKey.isEmpty() ? key : "", e);
         } catch (SqlStateException e) {
             close();
-            if (!e.leavesCommitInDoubt() || !isCommitted(key)) {
+            if (!e.leavesCommitInDoubt() || !isCommitted(key, ownKey, e)) {
                 throw e;
             }
         }
     }
 
-    private boolean isCommitted(String key) {
+    /// During an upgrade, only the application's own key is recorded. But another transaction may
+    /// have committed that key, so it proves no success.
+    private boolean isCommitted(String key, String ownKey, SqlStateException doubt) {
         try {
-            return new Sql(options).isCommitted(key, node);
+            var sql = new Sql(options);
+            boolean isCommitted = sql.isCommitted(key, node);
+            if (isCommitted || ownKey.isEmpty() || !sql.isCommitted(ownKey, node)) {
+                return isCommitted;
+            }
         } catch (InterruptedException | RuntimeException e) {
-            throw unknown(key, e);
+            throw unknown(ownKey.isEmpty() ? key : "", e);
         }
+        throw unknown("", doubt);
     }
 
     private SqlStateException unknown(String key, Exception why) {
@@ -241,21 +256,48 @@ final class SqlAttempt {
         return failure;
     }
 
-    /// Runs a statement that commits by itself, and so must never be repeated. An empty request
-    /// logs in first, because a failure until then leaves nothing in doubt.
+    /// Runs a statement that commits by itself. An empty request logs in first, because a failure
+    /// until then leaves nothing in doubt.
     List<Long> runWithoutTransaction(SqlCommand command) throws InterruptedException {
-        write(SqlRequest.newBuilder());
-        var unused = counts();
-        isEnded = false;
-        write(SqlRequest.newBuilder().addStatements(command.wire()));
+        var unused = runAlone(SqlRequest.newBuilder());
         try {
-            return counts();
+            return runAlone(SqlRequest.newBuilder().addStatements(command.wire()));
         } catch (InterruptedException e) {
             throw unknown("", e);
         } catch (SqlStateException e) {
-            throw e.leavesCommitInDoubt() || e.isRetryable() ? unknown("", e) : e;
+            if (e.leavesCommitInDoubt()) {
+                throw unknown("", e);
+            }
+            failure = hasCommittedNothing() ? e : e.afterCommit();
+            throw failure;
         } finally {
             close();
+        }
+    }
+
+    private List<Long> runAlone(SqlRequest.Builder request) throws InterruptedException {
+        isEnded = false;
+        write(request);
+        var counts = counts();
+        if (!isEnded) {
+            throw abort("25000", "the statement has left a transaction open", null);
+        }
+        return counts;
+    }
+
+    /// Returns true if the node confirms that this session has never committed.
+    private boolean hasCommittedNothing() {
+        try {
+            isEnded = false;
+            write(SqlRequest.newBuilder().addStatements(LAST_COMMIT.wire()));
+            var response = next();
+            return response.getRowsCount() == 1
+                    && response.getRows(0).getValues(0).getText().isEmpty();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        } catch (SqlStateException e) {
+            return false;
         }
     }
 

@@ -20,6 +20,8 @@ final class SqlRetries {
     private static final int CONFLICT_DOUBLINGS_MAX = 6;
     private static final int FAILURE_DOUBLINGS_MAX = 8;
 
+    private static final Set<String> OF_LOGIN = Set.of("28P01", "53300");
+
     /// The work of an attempt. If it returns, it has closed the attempt or passed it on.
     interface Work<T extends @Nullable Object, E extends Exception> {
         T run(SqlAttempt attempt) throws E, InterruptedException;
@@ -31,7 +33,12 @@ final class SqlRetries {
     /// The nodes that have failed since all were last tried.
     private final Set<NodeConnection> avoided = new HashSet<>();
 
-    private final Set<NodeConnection> unsupported = new HashSet<>();
+    /// Whether the application sees each attempt, and so knows that its effects may be repeated.
+    private boolean isClosure;
+
+    /// Whether an earlier attempt may have run statements.
+    private boolean hasRun;
+
     private String password;
     private int retries;
     private int conflicts;
@@ -49,6 +56,17 @@ final class SqlRetries {
         }
     }
 
+    SqlRetries ofClosure() {
+        isClosure = true;
+        return this;
+    }
+
+    /// Notes that the call has run statements before its first attempt here.
+    SqlRetries afterRun() {
+        hasRun = true;
+        return this;
+    }
+
     <T extends @Nullable Object, E extends Exception> T run(Work<T, E> work)
             throws E, InterruptedException {
         while (true) {
@@ -56,15 +74,16 @@ final class SqlRetries {
                 throw new ClosedException(false, null);
             }
             var node = choose();
-            var attempt = new SqlAttempt(options, node, password);
+            var attempt = new SqlAttempt(options, node, password, hasRun && !isClosure);
             try {
                 return work.run(attempt);
             } catch (Exception | Error e) {
                 attempt.close();
                 var error = e instanceof InterruptedException ? null : attempt.explain(e);
-                if (error == null || !mayRetry(error, attempt, node) || !backOff(error)) {
+                if (error == null || !mayRetry(error, node) || !backOff(error)) {
                     throw e;
                 }
+                hasRun |= attempt.wasSent() && !OF_LOGIN.contains(error.sqlState());
             }
         }
     }
@@ -82,17 +101,13 @@ final class SqlRetries {
         return node;
     }
 
-    private boolean mayRetry(SqlStateException error, SqlAttempt attempt, NodeConnection node) {
+    private boolean mayRetry(SqlStateException error, NodeConnection node) {
         if (error.sqlState().equals("28P01") && !password.equals(options.password())) {
             password = options.password();
             return true;
         }
         if (!error.isConflict()) {
             avoided.add(node);
-        }
-        if (attempt.isUnsupported()) {
-            unsupported.add(node);
-            return options.calls().pin() == null && !router.areAllAmong(unsupported);
         }
         if (error.sqlState().startsWith("57P")) {
             router.leaderless();

@@ -6,7 +6,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Thrown if a call of [Sql] fails. [#sqlState] is PostgreSQL's error code, or 08006 if no node
-/// could be reached. The transaction is not committed, unless [#isMaybeCommitted] returns true.
+/// could be reached. The call has committed nothing, unless [#isMaybeCommitted] returns true.
 public final class SqlStateException extends MainstayException {
 
     private static final long serialVersionUID = 1;
@@ -37,9 +37,14 @@ public final class SqlStateException extends MainstayException {
         this.commitKey = commitKey;
     }
 
-    static SqlStateException unknownOutcome(String commitKey, Throwable cause) {
+    static SqlStateException unknownOutcome(String commitKey, @Nullable Throwable cause) {
         var report = report("08007", "it is not known whether the transaction was committed");
         return new SqlStateException(report, commitKey, cause);
+    }
+
+    /// Returns this error as that of a statement that has committed a part of its work.
+    SqlStateException afterCommit() {
+        return new SqlStateException(report, "", this);
     }
 
     private static SqlReport report(String state, String message) {
@@ -93,7 +98,7 @@ public final class SqlStateException extends MainstayException {
 
     @Override
     public boolean isMaybeCommitted() {
-        return commitKey != null;
+        return commitKey != null || sqlState().equals("40003");
     }
 
     boolean isConflict() {
@@ -102,7 +107,10 @@ public final class SqlStateException extends MainstayException {
 
     /// Returns whether a commit that has failed with this error may still take effect.
     boolean leavesCommitInDoubt() {
-        return !report.getSeverity().equals("ERROR")
-                || sqlState().matches("(08|57|58|XX)...|53200");
+        return !report.getSeverity().equals("ERROR") || isDoubtful(sqlState());
+    }
+
+    static boolean isDoubtful(String state) {
+        return state.matches("(08|57|58|XX)...|53200");
     }
 }

@@ -22,6 +22,9 @@ public final class SqlTransactions {
     /// With this prefix of an idempotency key, a transaction that changes nothing is not logged.
     private static final String KEY_PREFIX = "ha.if_written:";
 
+    private static final String READ_BACK =
+            "SELECT pg_catalog.current_setting('ha.idempotency_key'), ha.snapshot_lsn()";
+
     private final JdbcConnector connector;
     private final Duration patience;
 
@@ -53,7 +56,7 @@ public final class SqlTransactions {
     /// ISOLATION LEVEL SERIALIZABLE`. To go on after an error, use a savepoint.
     ///
     /// The connection's `commit`, `setAutoCommit` and `close` do nothing, and its `rollback()`
-    /// makes the whole transaction fail. The body must not send COMMIT or ROLLBACK as SQL.
+    /// makes the whole transaction fail. So does COMMIT or ROLLBACK as SQL, which is refused.
     @FunctionalInterface
     public interface Body<T extends @Nullable Object> {
         T run(Connection connection) throws SQLException;
@@ -94,7 +97,17 @@ public final class SqlTransactions {
     private final class Attempt<T extends @Nullable Object> {
 
         private final long deadline;
-        private String key;
+        private final String key;
+
+        /// The key belongs to this role. Another connection of a pool may have another.
+        private String user = "";
+
+        /// The key that was set last, which may be the body's own.
+        private String lastKey = "";
+
+        /// A position in the log from before the commit.
+        private String since = "";
+
         private boolean mayHaveCommitted;
         private boolean wasLost;
         private boolean wasSilent;
@@ -106,15 +119,14 @@ public final class SqlTransactions {
 
         T run(Body<T> body) throws SQLException, InterruptedException {
             T result;
-            boolean isIntact;
             SQLException doubt;
             try (var connection = connector.connect(deadline, () -> false)) {
                 try {
                     begin(connection.jdbc());
                     var shown = new BodyConnection(connection.jdbc());
                     result = body.run(shown.proxy());
-                    isIntact = isStillOpen(connection);
-                    doubt = isIntact ? commit(connection.jdbc(), shown) : endedByBody();
+                    checkStillOpen(connection.jdbc());
+                    doubt = commit(connection.jdbc(), shown);
                 } catch (SQLException | RuntimeException e) {
                     examine(connection, e);
                     throw e;
@@ -122,35 +134,48 @@ public final class SqlTransactions {
             }
             // The connection is back in its pool, which may have no other for this question.
             if (doubt != null) {
-                settle(doubt, isIntact);
+                settle(doubt);
             }
             return result;
         }
 
         private void begin(Connection connection) throws SQLException {
             try (var statement = connection.createStatement()) {
-                statement.execute("SET LOCAL ha.idempotency_key = '" + key + "'");
+                statement.execute(
+                        "SHOW session_authorization; SET LOCAL ha.idempotency_key = '" + key + "'");
+                try (var row = statement.getResultSet()) {
+                    user = row.next() ? row.getString(1) : "";
+                }
                 for (var note = statement.getWarnings();
                         note != null;
                         note = note.getNextWarning()) {
+                    // A node of release 0.5 only warns.
                     if (String.valueOf(note.getMessage()).contains("was committed before")) {
-                        mayHaveCommitted = true;
-                        throw unknown(endedByBody());
+                        throw endedByBody();
                     }
                 }
+            } catch (SQLException e) {
+                throw "23505".equals(e.getSQLState()) ? endedByBody() : e;
             }
         }
 
-        /// Returns false if the body has ended the transaction. Throws 25P02 if the body has caught
-        /// an error, after which JDBC's `commit` would roll back and report success.
-        private boolean isStillOpen(WatchedConnection connection) throws SQLException {
-            var current = connection.ask("SHOW ha.idempotency_key");
-            if (current == null || current.isEmpty()) {
-                return false;
+        /// Throws 25P02 if the body has caught an error, after which JDBC's `commit` would roll
+        /// back and report success.
+        private void checkStillOpen(Connection connection) throws SQLException {
+            try (var statement = connection.createStatement();
+                    var row = statement.executeQuery(READ_BACK)) {
+                if (!row.next() || row.getString(1).isEmpty()) {
+                    throw endedByBody();
+                }
+                lastKey = row.getString(1);
+                since = row.getString(2);
             }
-            // The body may have set a key of its own.
-            key = current;
-            return true;
+        }
+
+        /// The body has got round [BodyConnection], and may have committed anything.
+        private SQLException endedByBody() {
+            mayHaveCommitted = true;
+            return unknown(new SQLException("the body has ended it by itself", "2D000"));
         }
 
         /// Commits, and returns the error that leaves the outcome open, or null on success.
@@ -185,11 +210,17 @@ public final class SqlTransactions {
             }
         }
 
-        /// Returns only if the whole transaction was committed.
-        private void settle(SQLException doubt, boolean isIntact) throws SQLException {
+        /// Returns only if this attempt was committed.
+        private void settle(SQLException doubt) throws SQLException {
             mayHaveCommitted = true;
             try {
-                mayHaveCommitted = isCommitted(key, deadline);
+                if (isCommitted(key)) {
+                    return;
+                }
+                // During an upgrade, only the last key is recorded.
+                if (!lastKey.equals(key) && isCommitted(lastKey)) {
+                    throw new SQLException("another transaction may have committed " + lastKey);
+                }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw unknown(doubt);
@@ -197,41 +228,42 @@ public final class SqlTransactions {
                 doubt.addSuppressed(e);
                 throw unknown(doubt);
             }
-            if (!isIntact) {
-                throw mayHaveCommitted ? unknown(doubt) : doubt;
+            mayHaveCommitted = false;
+            if (!SqlFailures.isTransient(doubt) && !SqlFailures.state(doubt).isEmpty()) {
+                throw doubt;
             }
-            if (!mayHaveCommitted) {
-                throw new SQLException(
-                        "the commit was interrupted, and is rolled back", "40001", doubt);
+            throw new SQLException(
+                    "the commit was interrupted, and is rolled back", "40001", doubt);
+        }
+
+        /// Asks `ha.outcome` until a node responds, for some seconds even after the deadline.
+        private boolean isCommitted(String asked) throws SQLException, InterruptedException {
+            long now = System.nanoTime();
+            long end = now + Math.max(deadline - now, JdbcConnector.LOGIN_NANOS_MIN);
+            var outcome = connector.retry(end, connection -> outcome(connection, asked));
+            if (!"committed".equals(outcome) && !"aborted".equals(outcome)) {
+                throw new SQLException("the cluster does not know the outcome");
+            }
+            return "committed".equals(outcome);
+        }
+
+        private @Nullable String outcome(WatchedConnection connection, String asked)
+                throws SQLException {
+            try {
+                return connection.ask(
+                        "SELECT ha.outcome(?, ?::pg_lsn) WHERE session_user = ?",
+                        asked,
+                        since,
+                        user);
+            } catch (SQLException e) {
+                if (!"42883".equals(e.getSQLState())) {
+                    throw e;
+                }
+                // A node of release 0.5 takes no position.
+                connection.jdbc().rollback();
+                return connection.ask("SELECT ha.outcome(?)", asked);
             }
         }
-    }
-
-    /// Asks `ha.outcome` until a node responds, for some seconds even after the deadline.
-    private boolean isCommitted(String key, long deadline)
-            throws SQLException, InterruptedException {
-        long now = System.nanoTime();
-        long end = now + Math.max(deadline - now, JdbcConnector.LOGIN_NANOS_MIN);
-        var outcome =
-                connector.retry(
-                        end,
-                        connection -> {
-                            try (var question =
-                                    connection.jdbc().prepareStatement("SELECT ha.outcome(?)")) {
-                                question.setString(1, key);
-                                try (var answer = question.executeQuery()) {
-                                    return answer.next() ? answer.getString(1) : null;
-                                }
-                            }
-                        });
-        if (outcome == null) {
-            throw new SQLException("the cluster has forgotten the outcome");
-        }
-        return outcome.equals("committed");
-    }
-
-    private static SQLException endedByBody() {
-        return new SQLException("the body has sent COMMIT, ROLLBACK or RESET by itself", "2D000");
     }
 
     private static SQLException unknown(SQLException why) {
@@ -246,6 +278,6 @@ public final class SqlTransactions {
     /// Returns true if a commit that failed with this error may have succeeded.
     private static boolean isDoubtful(SQLException e) {
         var state = SqlFailures.state(e);
-        return state.isEmpty() || state.startsWith("08") || state.startsWith("57P");
+        return state.isEmpty() || SqlStateException.isDoubtful(state);
     }
 }

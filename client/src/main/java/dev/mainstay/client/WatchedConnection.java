@@ -69,10 +69,14 @@ final class WatchedConnection implements AutoCloseable {
     }
 
     /// Runs a statement, and returns its first value.
-    @Nullable String ask(String text) throws SQLException {
-        try (var statement = connection.createStatement();
-                var row = statement.executeQuery(text)) {
-            return row.next() ? row.getString(1) : null;
+    @Nullable String ask(String text, String... parameters) throws SQLException {
+        try (var statement = connection.prepareStatement(text)) {
+            for (int i = 0; i < parameters.length; i++) {
+                statement.setString(i + 1, parameters[i]);
+            }
+            try (var row = statement.executeQuery()) {
+                return row.next() ? row.getString(1) : null;
+            }
         }
     }
 

@@ -81,6 +81,7 @@ final class FakeNode {
     private volatile Fate standing = Fate.SERVE;
     private volatile Duration membersAfter = Duration.ZERO;
     private volatile long clusterId = 7;
+    private volatile boolean checksCluster = true;
     private volatile boolean wasNamed;
     private volatile boolean isFrozen;
     private volatile @Nullable Server server;
@@ -149,6 +150,11 @@ final class FakeNode {
 
     void belongTo(long otherCluster) {
         clusterId = otherCluster;
+    }
+
+    /// Makes the node serve calls that name another cluster, as etcd would.
+    void ignoreClusterHeader() {
+        checksCluster = false;
     }
 
     /// Whether a request has named its cluster.
@@ -223,7 +229,7 @@ final class FakeNode {
             }
             var meant = headers.get(CLUSTER);
             wasNamed |= meant != null;
-            if (meant == null || meant.equals(Long.toString(clusterId))) {
+            if (meant == null || !checksCluster || meant.equals(Long.toString(clusterId))) {
                 return next.startCall(call, headers);
             }
             call.close(

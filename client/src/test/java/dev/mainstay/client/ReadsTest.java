@@ -95,6 +95,24 @@ class ReadsTest {
         assertThat(other.commits).hasSize(commits);
     }
 
+    @Test
+    void anAdvertisedAddress_isUsedOnlyIfItShowsTheClustersId() throws InterruptedException {
+        try (var nodes = new FakeCluster()) {
+            var stranger = nodes.node(FakeCluster.A);
+            stranger.belongTo(8);
+            stranger.ignoreClusterHeader();
+            var builder = Mainstay.builder(FakeCluster.B).timeout(Duration.ofSeconds(30));
+            try (var client = nodes.connect(builder)) {
+                Await.until("the advertised leader is asked", stranger::wasNamed);
+                var unused = client.put("k", "v");
+                nodes.node(FakeCluster.B).stop();
+                unused = client.put("k", "w");
+            }
+            assertThat(stranger.commits).isEmpty();
+            assertThat(nodes.node(FakeCluster.C).commits).hasSize(1);
+        }
+    }
+
     /// The client must not mistake a new cluster for the old one, even if no other nodes answer.
     @Test
     void clusterMadeAnew_isRefused() throws InterruptedException {

@@ -25,6 +25,7 @@ class SqlTransactionsTest {
     private final ArrayDeque<String> commits = new ArrayDeque<>();
 
     private final ArrayDeque<String> outcomes = new ArrayDeque<>();
+    private String key = "";
     private int open;
     private int runs;
 
@@ -56,19 +57,19 @@ class SqlTransactionsTest {
                     }
                     return switch (method.getName()) {
                         case "isWrapperFor", "getAutoCommit" -> false;
-                        case "createStatement" ->
-                                fake(
-                                        Statement.class,
-                                        (of, call, with) ->
-                                                switch (call.getName()) {
-                                                    case "execute" -> false;
-                                                    case "executeQuery" -> row("key");
-                                                    default -> null;
-                                                });
+                        case "createStatement" -> fake(Statement.class, this::statement);
                         case "prepareStatement" -> fake(PreparedStatement.class, this::question);
                         default -> null;
                     };
                 });
+    }
+
+    private @Nullable Object statement(Object self, Method method, Object[] with) {
+        if (method.getName().equals("execute")) {
+            key = with[0].toString().split("'", -1)[1];
+            return false;
+        }
+        return method.getReturnType() == ResultSet.class ? row(key) : null;
     }
 
     private @Nullable Object question(Object self, Method method, Object[] with)
@@ -119,6 +120,23 @@ class SqlTransactionsTest {
         outcomes.add("aborted");
 
         assertThat(run()).isEqualTo(2);
+    }
+
+    @Test
+    void aNodeOfTheLastRelease_isAskedWithoutAPosition() throws Exception {
+        commits.add("08006");
+        outcomes.addAll(List.of("42883", "committed"));
+
+        assertThat(run()).isEqualTo(1);
+    }
+
+    @Test
+    void anOutcomeThatTheClusterDoesNotKnow_isUnknown_andNotRepeated() {
+        commits.add("XX000");
+        outcomes.add("unknown");
+
+        assertThatThrownBy(this::run).hasFieldOrPropertyWithValue("SQLState", "08007");
+        assertThat(runs).isEqualTo(1);
     }
 
     @Test

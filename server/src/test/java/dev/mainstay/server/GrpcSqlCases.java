@@ -10,12 +10,17 @@ import dev.mainstay.client.KeyRange;
 import dev.mainstay.client.Mainstay;
 import dev.mainstay.client.ReadMode;
 import dev.mainstay.client.Sql;
+import dev.mainstay.client.SqlCommand;
 import dev.mainstay.client.SqlStateException;
 import dev.mainstay.client.proto.SqlGrpc;
 import dev.mainstay.client.proto.SqlRequest;
 import dev.mainstay.client.proto.SqlResponse;
 import dev.mainstay.client.proto.SqlStatement;
 import dev.mainstay.server.SqlRelay.Fault;
+import dev.mainstay.server.pgwire.CallModel;
+import dev.mainstay.server.pgwire.CallModel.Expected;
+import dev.mainstay.server.pgwire.CallModel.Kind;
+import dev.mainstay.server.pgwire.CallModel.Step;
 import dev.mainstay.support.Await;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
@@ -28,10 +33,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -306,7 +313,12 @@ abstract class GrpcSqlCases {
             relay.fault.set(Fault.LOSE_COMMIT_ANSWER);
             assertThat(through.query(INSERT + " returning a", 2).single().get(0)).isEqualTo(2);
 
-            for (var text : List.of("notify c", "set local ha.idempotency_key = 'own'")) {
+            for (var text :
+                    List.of(
+                            "notify c",
+                            "set local ha.idempotency_key = 'own'",
+                            "set session authorization pg_monitor; notify c",
+                            "declare c cursor with hold for select pg_notify('c', '')")) {
                 var runs = new AtomicInteger();
                 relay.fault.set(Fault.LOSE_COMMIT_ANSWER);
                 through.inTransaction(it -> it.execute(text) + runs.incrementAndGet());
@@ -340,18 +352,104 @@ abstract class GrpcSqlCases {
     }
 
     @Test
-    void aNodeOfTheLastRelease_isSkippedOrNamed() throws Exception {
-        try (var old = new SqlRelay(channel);
-                var current = new SqlRelay(channel);
-                var mixed =
-                        Mainstay.builder(old.address(), current.address())
-                                .preferred(old.address())
-                                .timeout(Duration.ofMinutes(1))
-                                .connect()) {
-            old.fault.set(Fault.OLD_RELEASE);
-            assertThat(mixed.sql().withDatabase("sdk").execute(INSERT, 1)).isEqualTo(1);
-            assertFails("0A000", () -> mixed.pinned(old.address()).sql().query("select"));
+    void generatedCalls_areReportedAsTheyAreStored_whicheverMessageIsLost() throws Exception {
+        sql.execute(CallModel.SCHEMA);
+        var random = new Random(1);
+        try (var relay = new SqlRelay(channel);
+                var relayed = connect(relay.address())) {
+            var through = relayed.sql().withDatabase("sdk");
+            var inside = Stream.of(Kind.values()).filter(Kind::commitsInside).toList();
+            for (int i = 0; i < 12; i++) {
+                var model = new CallModel();
+                var steps =
+                        i < inside.size()
+                                ? List.of(model.step(inside.get(i)))
+                                : model.generate(random);
+                int form = i < inside.size() ? 0 : i % 3;
+                var expected =
+                        form == 0 && steps.getFirst().kind().commitsInside()
+                                ? model.run(List.of(steps))
+                                : model.runWrapped(
+                                        steps,
+                                        List.of(Kind.BEGIN, Kind.COMMIT, Kind.ROLLBACK),
+                                        "25000");
+                int at = 0;
+                do {
+                    relay.messagesLeft.set(at++);
+                    check(through, form, steps, expected);
+                } while (relay.messagesLeft.get() < 0);
+            }
         }
+    }
+
+    /// Only a statement that commits by itself may end in doubt, as the node can be asked.
+    private void check(Sql through, int form, List<Step> steps, Expected expected)
+            throws Exception {
+        var texts = steps.stream().map(Step::toString).toList();
+        var error =
+                catchThrowableOfType(
+                        SqlStateException.class,
+                        () -> {
+                            switch (form) {
+                                case 0 -> through.execute(CallModel.text(steps));
+                                case 1 ->
+                                        through.batch(texts.stream().map(SqlCommand::of).toList());
+                                default ->
+                                        through.inTransaction(it -> {
+                                            for (var text : texts) {
+                                                it.execute(text);
+                                            }
+                                            return true;
+                                        });
+                            }
+                        });
+        var state = error == null ? "" : error.sqlState();
+        boolean isUnknown = error != null && error.isMaybeCommitted();
+        // A statement that has lost its client may run on.
+        Await.until(() ->
+                value(
+                                "select count(*) from pg_stat_activity where state = 'active' and"
+                                        + " query ~* '^(call|do) '")
+                        .equals("0"));
+        var stored = value(CallModel.TAKE_ROWS);
+        assertThat(expected.allows(state, isUnknown, stored))
+                .as("%s in form %d gave %s, and stored [%s]", steps, form, error, stored)
+                .isTrue();
+        assertThat(
+                        isUnknown
+                                ? steps.getFirst().kind().commitsInside()
+                                : state.isEmpty() == expected.error().isEmpty())
+                .as("%s in form %d gave %s", steps, form, error)
+                .isTrue();
+    }
+
+    @Test
+    void anErrorWithoutATransaction_saysWhetherACommitCameBeforeIt() {
+        var late = "do 'begin insert into t values (1); commit; insert into t values (-1); end'";
+        var error = catchThrowableOfType(SqlStateException.class, () -> sql.execute(late));
+        assertThat(error.constraint()).isEqualTo("t_a_check");
+        assertThat(error.isMaybeCommitted()).isTrue();
+
+        error =
+                catchThrowableOfType(
+                        SqlStateException.class, () -> sql.execute("create database sdk"));
+        assertThat(error.sqlState()).isEqualTo("42P04");
+        assertThat(error.isMaybeCommitted()).isFalse();
+    }
+
+    @Test
+    void aRetry_repeatsNoEffectThatARollbackLeaves() throws Exception {
+        sql.execute("create sequence s");
+        var step = "setval('s', (select last_value + 10 from s))";
+        try (var relay = new SqlRelay(channel);
+                var relayed = connect(relay.address())) {
+            relay.messagesLeft.set(1);
+            var through = relayed.sql().withDatabase("sdk");
+            assertFails("40003", () -> through.query("select " + step));
+        }
+        assertFails("40003", () -> sql.execute("do $$begin perform " + step + "; commit; end$$"));
+        sql.execute("do $$begin commit; perform " + step + "; end$$");
+        assertThat(value("select last_value from s")).isEqualTo("31");
     }
 
     private List<SqlResponse> execute(SqlRequest.Builder request) {

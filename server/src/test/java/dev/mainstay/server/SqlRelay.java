@@ -4,15 +4,22 @@ import dev.mainstay.client.proto.SqlGrpc;
 import dev.mainstay.client.proto.SqlRequest;
 import dev.mainstay.client.proto.SqlResponse;
 import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
 import io.grpc.Context;
+import io.grpc.Metadata;
 import io.grpc.Server;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.MetadataUtils;
+import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
@@ -24,12 +31,16 @@ final class SqlRelay implements AutoCloseable {
         /// The commit reaches the node only at [#deliverCommit].
         DELAY_COMMIT,
         LOSE_COMMIT_ANSWER,
-        LOSE_SECOND_RESPONSE,
-        /// Answers every call as release 0.4 does.
-        OLD_RELEASE
+        LOSE_SECOND_RESPONSE
     }
 
+    private static final Metadata.Key<String> REPEATED =
+            Metadata.Key.of("mainstay-repeated", Metadata.ASCII_STRING_MARSHALLER);
+
     final AtomicReference<Fault> fault = new AtomicReference<>(Fault.NONE);
+
+    /// How many more messages pass, in either direction, before one is lost with its call.
+    final AtomicInteger messagesLeft = new AtomicInteger(Integer.MAX_VALUE);
 
     /// Whether further calls fail once the fault has happened. Volatile: set by the test.
     volatile boolean staysDown;
@@ -40,12 +51,23 @@ final class SqlRelay implements AutoCloseable {
 
     SqlRelay(Channel node) throws IOException {
         var service =
-                new SqlGrpc.SqlImplBase() {
-                    @Override
-                    public StreamObserver<SqlRequest> session(StreamObserver<SqlResponse> client) {
-                        return new Call(client).start(node);
-                    }
-                };
+                ServerServiceDefinition.builder(SqlGrpc.SERVICE_NAME)
+                        .addMethod(
+                                SqlGrpc.getSessionMethod(),
+                                (call, headers) -> {
+                                    var passed = new Metadata();
+                                    passed.merge(headers, Set.of(REPEATED));
+                                    var onward =
+                                            ClientInterceptors.intercept(
+                                                    node,
+                                                    MetadataUtils.newAttachHeadersInterceptor(
+                                                            passed));
+                                    return ServerCalls
+                                            .<SqlRequest, SqlResponse>asyncBidiStreamingCall(
+                                                    client -> new Call(client).start(onward))
+                                            .startCall(call, headers);
+                                })
+                        .build();
         var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         server = NettyServerBuilder.forAddress(address).addService(service).build().start();
     }
@@ -88,8 +110,8 @@ final class SqlRelay implements AutoCloseable {
         }
 
         StreamObserver<SqlRequest> start(Channel channel) {
-            if (fault.get() == Fault.OLD_RELEASE || (staysDown && fault.get() == Fault.NONE)) {
-                end(staysDown ? Status.UNAVAILABLE : Status.UNIMPLEMENTED);
+            if (staysDown && fault.get() == Fault.NONE) {
+                end(Status.UNAVAILABLE);
                 return node;
             }
             var answers = new Observer<>(this::respond, () -> end(Status.UNAVAILABLE));
@@ -104,6 +126,9 @@ final class SqlRelay implements AutoCloseable {
         }
 
         private synchronized void request(SqlRequest request) {
+            if (isLost()) {
+                return;
+            }
             isCommitting = request.getCommit();
             if (isCommitting && fault.compareAndSet(Fault.DELAY_COMMIT, Fault.NONE)) {
                 delayed.complete(() -> node.onNext(request));
@@ -114,6 +139,9 @@ final class SqlRelay implements AutoCloseable {
         }
 
         private synchronized void respond(SqlResponse response) {
+            if (!isEnded && isLost()) {
+                return;
+            }
             if (isEnded) {
                 lateAnswer.complete(response);
             } else if (isCommitting
@@ -124,6 +152,15 @@ final class SqlRelay implements AutoCloseable {
             } else {
                 client.onNext(response);
             }
+        }
+
+        private boolean isLost() {
+            if (messagesLeft.getAndDecrement() != 0) {
+                return false;
+            }
+            node.onError(Status.CANCELLED.asException());
+            end(Status.UNAVAILABLE);
+            return true;
         }
 
         private synchronized void end(Status status) {

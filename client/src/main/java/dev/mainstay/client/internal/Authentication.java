@@ -14,6 +14,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -60,11 +61,13 @@ public final class Authentication implements ClientInterceptor {
         if (method.equals(GrpcLiveness.PROBE)) {
             return next.newCall(method, options);
         }
-        var signed = options.withCallCredentials(new TokenCredentials(next));
+        var credentials = new TokenCredentials(next);
+        var signed = options.withCallCredentials(credentials);
         return new SimpleForwardingClientCall<>(next.newCall(method, signed)) {
 
             @Override
             public void start(Listener<A> listener, Metadata headers) {
+                credentials.cluster = headers.get(Router.CLUSTER);
                 super.start(new Refusals<>(listener), headers);
             }
         };
@@ -98,6 +101,9 @@ public final class Authentication implements ClientInterceptor {
 
         private final Channel channel;
 
+        /// The cluster that the call names. Written before the call starts.
+        volatile @Nullable String cluster;
+
         TokenCredentials(Channel channel) {
             this.channel = channel;
         }
@@ -118,7 +124,7 @@ public final class Authentication implements ClientInterceptor {
             if (known != null) {
                 applier.apply(headers(known));
             } else if (isFirst) {
-                logIn(channel);
+                logIn(channel, cluster);
             }
         }
     }
@@ -131,10 +137,16 @@ public final class Authentication implements ClientInterceptor {
         return headers;
     }
 
-    private void logIn(Channel channel) {
+    /// Names the cluster, because another one's token or refusal would count for all nodes.
+    private void logIn(Channel channel, @Nullable String cluster) {
+        var headers = new Metadata();
+        if (cluster != null) {
+            headers.put(Router.CLUSTER, cluster);
+        }
         var options = CallOptions.DEFAULT.withDeadlineAfter(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
         ClientCalls.asyncUnaryCall(
-                channel.newCall(AuthGrpc.getAuthenticateMethod(), options),
+                MetadataUtils.newAttachHeadersInterceptor(headers)
+                        .interceptCall(AuthGrpc.getAuthenticateMethod(), options, channel),
                 request,
                 new StreamObserver<AuthenticateResponse>() {
 

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Chooses the node for each attempt. Thread-safe. Its knowledge is only a hint: nodes forward what
 /// they cannot decide, so a wrong hint costs one hop or one attempt.
+///
+/// From this client, an advertised address may lead to another cluster or to another product, such
+/// as etcd. So it gets no call before it has answered with the id of the seeds' cluster.
 public final class Router {
 
     /// A node may wait for silent members for a second before it answers.
@@ -27,7 +30,7 @@ public final class Router {
     private static final long ROUND_PERIOD_SECONDS = 5;
 
     /// With it, a node of another cluster refuses a request. See `mainstay.proto`.
-    private static final Metadata.Key<String> CLUSTER =
+    static final Metadata.Key<String> CLUSTER =
             Metadata.Key.of("mainstay-cluster", Metadata.ASCII_STRING_MARSHALLER);
 
     private final ClusterConnection cluster;
@@ -38,11 +41,17 @@ public final class Router {
     /// Every node ever heard of, by address; a cluster has few.
     private final ConcurrentHashMap<String, NodeConnection> known = new ConcurrentHashMap<>();
 
+    /// The nodes that the application has named, and those that have answered with [#clusterId].
+    private final Set<NodeConnection> verified = ConcurrentHashMap.newKeySet();
+
+    private final Set<NodeConnection> verifying = ConcurrentHashMap.newKeySet();
+
     /// True during a discovery round and the gap after it.
     private final AtomicBoolean asking = new AtomicBoolean();
 
     // Replaced as a whole by the round in flight; read on every call.
     private volatile List<NodeConnection> candidates;
+    private volatile List<NodeConnection> unverified = List.of();
     private volatile @Nullable NodeConnection leader;
     private volatile NodeConnection home;
 
@@ -68,6 +77,8 @@ public final class Router {
                 this.preferred == null
                         ? nodes.get(ThreadLocalRandom.current().nextInt(nodes.size()))
                         : this.preferred;
+        verified.addAll(nodes);
+        verified.add(home);
     }
 
     void start() {
@@ -150,11 +161,6 @@ public final class Router {
         return others.isEmpty() ? usual : another(others, usual, System.nanoTime());
     }
 
-    /// Returns true if the members are known, and all of them are among `nodes`.
-    public boolean areAllAmong(Set<NodeConnection> nodes) {
-        return knowsLeader() && nodes.containsAll(candidates);
-    }
-
     /// Records that a node did not respond.
     public void failed(NodeConnection node) {
         if (node == leader) {
@@ -172,10 +178,6 @@ public final class Router {
         discover();
     }
 
-    public boolean knowsLeader() {
-        return leader != null;
-    }
-
     private void discover() {
         if (asking.compareAndSet(false, true)) {
             var order = new ArrayList<>(candidates);
@@ -189,8 +191,41 @@ public final class Router {
                 order.remove(first);
                 order.add(0, first);
             }
+            unverified.forEach(this::verify);
             new DiscoveryRound(order).askNext();
         }
+    }
+
+    private void askForMembers(NodeConnection node, Receiver<MembersResponse> receiver) {
+        cluster.start(
+                RpcMethods.MEMBERS_ONCE,
+                MembersRequest.getDefaultInstance(),
+                System.nanoTime() + QUESTION_NANOS,
+                node,
+                receiver);
+    }
+
+    private void verify(NodeConnection node) {
+        if (!verifying.add(node)) {
+            return;
+        }
+        askForMembers(
+                node,
+                new Receiver<>() {
+                    @Override
+                    public void answered(MembersResponse answer, NodeConnection from) {
+                        if (Long.toUnsignedString(answer.getClusterId()).equals(clusterId)) {
+                            verified.add(node);
+                            learn(answer);
+                        }
+                        verifying.remove(node);
+                    }
+
+                    @Override
+                    public void failed(CallFailure fault) {
+                        verifying.remove(node);
+                    }
+                });
     }
 
     /// One discovery round: asks the nodes in turn until one knows the leader.
@@ -208,13 +243,7 @@ public final class Router {
                 end();
                 return;
             }
-            var node = order.get(next++);
-            cluster.start(
-                    RpcMethods.MEMBERS_ONCE,
-                    MembersRequest.getDefaultInstance(),
-                    System.nanoTime() + QUESTION_NANOS,
-                    node,
-                    this);
+            askForMembers(order.get(next++), this);
         }
 
         @Override
@@ -251,10 +280,15 @@ public final class Router {
     /// Adopts the members and the leader from a response. Returns true if the node knows a leader.
     private boolean learn(MembersResponse answer) {
         var nodes = new ArrayList<NodeConnection>();
+        var others = new ArrayList<NodeConnection>();
         @Nullable NodeConnection leading = null;
         for (var member : answer.getMembersList()) {
             var node = nodeOf(member);
             if (node == null) {
+                continue;
+            }
+            if (!verified.contains(node)) {
+                others.add(node);
                 continue;
             }
             nodes.add(node);
@@ -275,6 +309,8 @@ public final class Router {
         if (leading != null) {
             leader = leading;
         }
+        unverified = List.copyOf(others);
+        others.forEach(this::verify);
         return !answer.getLeader().isEmpty();
     }
 

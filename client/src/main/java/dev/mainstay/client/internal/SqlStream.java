@@ -5,6 +5,7 @@ import dev.mainstay.client.proto.SqlRequest;
 import dev.mainstay.client.proto.SqlResponse;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
+import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusException;
@@ -23,6 +24,10 @@ public final class SqlStream extends ClientCall.Listener<SqlResponse> {
 
     private static final int RESPONSES_AHEAD = 8;
     private static final long CLOSE_MILLIS = 250;
+
+    /// See `sql.proto`.
+    private static final Metadata.Key<String> REPEATED =
+            Metadata.Key.of("mainstay-repeated", Metadata.ASCII_STRING_MARSHALLER);
 
     private final Router router;
     private final NodeConnection node;
@@ -43,9 +48,15 @@ public final class SqlStream extends ClientCall.Listener<SqlResponse> {
     }
 
     /// @param isPinned whether to stay with the node even if it falls silent
-    public static SqlStream open(Router router, NodeConnection node, boolean isPinned) {
+    /// @param isRepeated whether an earlier call may have run the same statements
+    public static SqlStream open(
+            Router router, NodeConnection node, boolean isPinned, boolean isRepeated) {
         var stream = new SqlStream(router, node);
-        stream.call.start(stream, router.headers());
+        var headers = router.headers();
+        if (isRepeated) {
+            headers.put(REPEATED, "true");
+        }
+        stream.call.start(stream, headers);
         stream.call.request(RESPONSES_AHEAD);
         if (!isPinned) {
             var stopProbing = node.whenSilent(stream::leave);
@@ -70,6 +81,11 @@ public final class SqlStream extends ClientCall.Listener<SqlResponse> {
     public void onClose(Status status, Metadata trailers) {
         end.complete(status);
         received.add(Optional.empty());
+    }
+
+    /// Returns whether the call has reached a connection.
+    public boolean wasSent() {
+        return call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) != null;
     }
 
     public synchronized void send(SqlRequest request) {

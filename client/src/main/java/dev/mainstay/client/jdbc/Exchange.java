@@ -150,6 +150,11 @@ final class Exchange {
         return (lastType == 'S' || lastType == 'Q') && lacking == 0 && header.position() == 0;
     }
 
+    /// Returns whether pgjdbc waits for the answer. During a COPY it only looks for messages.
+    boolean isAwaited() {
+        return (endsInWholeRequest() && shown.messages == 0) || lastType == 'c';
+    }
+
     /// Holds a message back, and returns whether the held messages must be shown now.
     ///
     /// @param end where the message ends in its session's stream; 0 if no session has sent it

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A connection goes on when its node fails or stops. An interrupted transaction is replayed, and
 /// fails with SQLSTATE 40001 only if a result that the application has seen comes out differently.
-/// A call that throws has committed nothing, unless its SQLSTATE is 08007 or 40003.
+/// A call that a failover ends has committed nothing, unless its SQLSTATE is 08007 or 40003.
 public final class MainstayDriver implements Driver {
 
     static {

@@ -190,7 +190,7 @@ final class MovingSession {
                     receive(current, timeoutMillis);
                 }
             } catch (SocketTimeoutException e) {
-                if (!isExchanging || timeoutMillis == POLL_MILLIS) {
+                if (!isExchanging || (timeoutMillis == POLL_MILLIS && !exchange.isAwaited())) {
                     throw e;
                 }
                 recover(Loss.GIVEN_UP, timeoutMillis);

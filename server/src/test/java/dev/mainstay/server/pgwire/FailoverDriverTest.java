@@ -3,6 +3,7 @@ package dev.mainstay.server.pgwire;
 import static dev.mainstay.server.pgwire.Clients.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.mainstay.client.jdbc.MainstayDriver;
 import dev.mainstay.sql.session.Sessions;
@@ -399,6 +400,26 @@ class FailoverDriverTest {
         assertThat(call.get()).startsWith("08007");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 100})
+    void aCallThatHasTimedOut_cannotCommitLater(int millis) throws Exception {
+        answer(other, "SELECT pg_advisory_lock(1)");
+        var old =
+                "SELECT count(*) FROM pg_stat_activity WHERE pid = "
+                        + answer(session, "SELECT pg_backend_pid()");
+        session.setNetworkTimeout(Runnable::run, millis);
+        try (var update = session.createStatement()) {
+            var text = "UPDATE t SET n = 1 FROM pg_advisory_xact_lock(1)";
+            var error = catchThrowableOfType(SQLException.class, () -> update.execute(text));
+            answer(other, "SELECT pg_advisory_unlock(1)");
+            Await.value("the old session ends", () -> answer(other, old), "0"::equals);
+
+            // The timeout also limits the fence, which a slow machine may miss.
+            assertThat(error.getSQLState() + " " + answer(other, "SELECT n FROM t"))
+                    .matches("08006 0|08007 .");
+        }
+    }
+
     @Test
     void aCancel_holds_whileTheDriverLooksForANode() throws Exception {
         // After a recovered commit, the connection has no session.
@@ -512,6 +533,14 @@ class FailoverDriverTest {
             proxy.cutAll();
             assertThat(answer(on, "SHOW search_path")).isEqualTo("blue");
         }
+    }
+
+    @Test
+    void thePositionOfItsLastCommit_moves() throws Exception {
+        proxy.answerBytes.set(0);
+        answer(session, "UPDATE t SET n = 1");
+        assertThat(answer(session, "SHOW ha.last_commit_lsn"))
+                .isEqualTo(answer(other, "SELECT pg_current_wal_lsn()"));
     }
 
     @Test

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.postgresql.ds.PGSimpleDataSource;
 
 /// Loses the connection at every message of generated JDBC calls, in both directions, and compares
 /// what the client reports with what is stored. `GrpcSqlCases` does the same for SQL over gRPC.
@@ -80,6 +81,37 @@ class LostMessageTest {
     @Test
     void sqlTransactions_commitAllOrNothing() throws Exception {
         checkTransactions(1, 6);
+    }
+
+    /// A key belongs to its session's user, and for any other user it is aborted.
+    @Test
+    void sqlTransactions_believeNoOutcomeOfAnotherUser() throws Exception {
+        answer(other, "CREATE ROLE boss SUPERUSER");
+        var isFirst = new AtomicBoolean();
+        var pool =
+                new PGSimpleDataSource() {
+                    private static final long serialVersionUID = 1;
+
+                    @Override
+                    public Connection getConnection() throws SQLException {
+                        var connection = super.getConnection();
+                        answer(
+                                connection,
+                                isFirst.getAndSet(false) ? "SET SESSION AUTHORIZATION boss" : "");
+                        return connection;
+                    }
+                };
+        pool.setUrl(url("postgresql"));
+        var transactions = SqlTransactions.over(pool);
+        var insert = List.of(new Step(Kind.INSERT, 1));
+        isFirst.set(true);
+        assertThat(run(transactions, insert, proxy::record)).isEmpty();
+        assertThat(answer(other, CallModel.TAKE_ROWS)).isEqualTo("1");
+
+        isFirst.set(true);
+        var lastAnswer = proxy.cutsBeforeRecordedMessages().getLast();
+        assertThat(run(transactions, insert, lastAnswer::arm)).isEqualTo(UNKNOWN);
+        assertThat(answer(other, CallModel.TAKE_ROWS)).isEqualTo("1");
     }
 
     @Tag("long")
@@ -260,24 +292,30 @@ class LostMessageTest {
     /// A node can always be asked here, so no loss may show.
     private void checkTransaction(String url, List<Step> steps, Expected expected, Runnable onStart)
             throws Exception {
-        var hasStarted = new AtomicBoolean();
-        var error = "";
-        try {
-            SqlTransactions.over(url)
-                    .inTransaction(connection -> {
-                        if (!hasStarted.getAndSet(true)) {
-                            onStart.run();
-                        }
-                        try (var statement = connection.createStatement()) {
-                            return statement.execute(CallModel.text(steps));
-                        }
-                    });
-        } catch (SQLException e) {
-            error = e.getSQLState();
-        }
-        proxy.disarm();
+        var error = run(SqlTransactions.over(url), steps, onStart);
         assertThat(List.of(error, answer(other, CallModel.TAKE_ROWS)))
                 .as("%s over %s", steps, url)
                 .containsExactly(expected.error(), expected.states().getLast());
+    }
+
+    /// Returns the SQLSTATE of the failure, or empty.
+    private String run(SqlTransactions transactions, List<Step> steps, Runnable onStart)
+            throws InterruptedException {
+        var hasStarted = new AtomicBoolean();
+        try {
+            transactions.inTransaction(connection -> {
+                if (!hasStarted.getAndSet(true)) {
+                    onStart.run();
+                }
+                try (var statement = connection.createStatement()) {
+                    return statement.execute(CallModel.text(steps));
+                }
+            });
+            return "";
+        } catch (SQLException e) {
+            return e.getSQLState();
+        } finally {
+            proxy.disarm();
+        }
     }
 }

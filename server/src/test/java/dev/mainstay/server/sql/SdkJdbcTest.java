@@ -15,6 +15,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
@@ -24,7 +25,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.PGConnection;
 import org.postgresql.ds.PGSimpleDataSource;
+import org.postgresql.jdbc.PgConnection;
 
 /// The SDK's transactions and feeds over JDBC, with careless bodies and silent nodes.
 class SdkJdbcTest {
@@ -121,9 +124,28 @@ class SdkJdbcTest {
     }
 
     @Test
-    void aBodyThatSendsCommit_isNotRepeated() throws SQLException {
-        assertFails("08007", c -> run(c, INSERT + "; commit; begin; " + INSERT));
-        assertFails("08007", c -> run(c, INSERT + "; commit; " + CONFLICT));
+    void aBodyThatSendsCommit_isRefused() throws SQLException {
+        assertFails("2D000", c -> run(c, INSERT + "; commit; select 1 / 0"));
+        assertFails("2D000", c -> run(c, "rollback; " + INSERT + "; commit; " + CONFLICT));
+        assertFails("2D000", c -> run((Connection) c.unwrap(PGConnection.class), "commit"));
+        assertFails("2D000", c -> c.prepareStatement(INSERT + "; end").execute());
+        assertFails("40000", c -> catchThrowable(() -> run(c, "abort")) + "" + run(c, INSERT));
+        assertFails(
+                "22012",
+                c -> {
+                    run(c, INSERT);
+                    c.createStatement().getConnection().commit();
+                    return run(c, "select 1 / 0");
+                });
+
+        assertThat(count("t")).isZero();
+    }
+
+    @Test
+    void aBodyThatCommitsOnPgjdbcsOwnObject_isNotRepeated() throws SQLException {
+        for (var end : List.of("; commit; begin; " + INSERT, "; commit; " + CONFLICT)) {
+            assertFails("08007", c -> run(c.unwrap(PgConnection.class), INSERT + end));
+        }
 
         assertThat(count("t")).isEqualTo(2);
     }

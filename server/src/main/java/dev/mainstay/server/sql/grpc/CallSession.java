@@ -6,6 +6,7 @@ import dev.mainstay.server.pgwire.SessionReports;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.error.StatementErrors;
+import dev.mainstay.sql.session.SessionFailover;
 import dev.mainstay.sql.setting.LogLevel;
 import dev.mainstay.support.Deadline;
 import io.grpc.ServerCall;
@@ -46,6 +47,10 @@ final class CallSession {
 
     /// Volatile: written at the login, and read by the timer.
     private volatile boolean requiresLeader;
+
+    /// Whether an earlier call may have run the same statements. Volatile: written before the first
+    /// request.
+    volatile boolean isRepeated;
 
     /// Belongs to the timer.
     private Deadline leaderDeadline = Deadline.in(LEADER_TIMEOUT);
@@ -147,6 +152,10 @@ final class CallSession {
             var login = new CallLogin(node, stream, request);
             runner = new RequestRunner(login.open(writer), writer, stream, node.gateway());
             requiresLeader = request.getLogin().getRequireLeader();
+            if (isRepeated) {
+                var failover = Objects.requireNonNull(writer.session()).context().failover;
+                failover.setMode(SessionFailover.Mode.REPEATED);
+            }
         } finally {
             service.endLogin(this);
         }

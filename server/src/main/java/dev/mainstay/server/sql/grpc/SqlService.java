@@ -30,6 +30,10 @@ public final class SqlService {
 
     private static final Duration TERMINATE_TIMEOUT = Duration.ofSeconds(3);
 
+    /// See `sql.proto`.
+    private static final Metadata.Key<String> REPEATED =
+            Metadata.Key.of("mainstay-repeated", Metadata.ASCII_STRING_MARSHALLER);
+
     /// The parts of the node that a call uses.
     record Backend(Sessions sessions, PgPort port, Gateway gateway) {}
 
@@ -57,18 +61,20 @@ public final class SqlService {
         methods.forEach(descriptor::addMethod);
         var service = ServerServiceDefinition.builder(descriptor.build());
         for (var method : methods) {
-            service.addMethod(method, (call, _) -> start(call));
+            service.addMethod(method, this::start);
         }
         return service.build();
     }
 
-    private ServerCall.Listener<byte[]> start(ServerCall<byte[], SqlResponse> call) {
+    private ServerCall.Listener<byte[]> start(
+            ServerCall<byte[], SqlResponse> call, Metadata headers) {
         var node = backend;
         if (node == null) {
             call.close(SqlReports.status(ClientLogin.startingUp()), new Metadata());
             return new ServerCall.Listener<>() {};
         }
         var session = new CallSession(this, node, call);
+        session.isRepeated = headers.containsKey(REPEATED);
         call.request(1);
         return session.stream;
     }

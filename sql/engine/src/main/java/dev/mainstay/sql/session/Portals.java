@@ -99,6 +99,11 @@ public final class Portals {
         return false;
     }
 
+    /// Returns whether a commit would run the query of a cursor WITH HOLD, which may write.
+    boolean hasAnyToHold() {
+        return byName.values().stream().anyMatch(one -> one.options.isHold() && one.canBeHeld());
+    }
+
     /// Stores the rows of the cursors of FOR loops, before a procedure ends its transaction.
     public void holdPinned() {
         list().stream()

@@ -71,6 +71,7 @@ public final class Session implements AutoCloseable {
     /// Returns whether a commit of the open transaction may write to the log.
     public boolean hasChanges() {
         return context.block.hasWritten()
+                || context.portals.hasAnyToHold()
                 || context.listening.hasNotifications()
                 || context.commits.keys() != null;
     }

@@ -74,6 +74,11 @@ final class SessionCommits {
         return committedLsn;
     }
 
+    /// Counts all commits so far as this session's, because it may continue another one.
+    void adoptEarlierCommits() {
+        committedLsn = transactions.store().lsn();
+    }
+
     /// Runs a SET of `ha.idempotency_key`. No value takes a key away.
     void setKey(String text, boolean isLocal) {
         if (text.isEmpty()) {
@@ -93,7 +98,9 @@ final class SessionCommits {
 
     /// See [Session#nameCommit].
     void nameCommit(String text) {
-        begunKeys().addNew(key(text));
+        // The client asks in a new session, which has had no SET SESSION AUTHORIZATION.
+        begunKeys()
+                .addNew(new IdempotencyKey(context.sessionLocks.database, context.loginRole, text));
     }
 
     private TransactionKeys begunKeys() {

@@ -80,6 +80,7 @@ public final class SessionFailover {
     public void enable(UUID id, Receipt receipt) {
         hasChosenSlowNode = context.node.transactions().store().isSlowFollower();
         client = new Client(id, receipt);
+        context.commits.adoptEarlierCommits();
         context.settings.setDefault("ha.route", "leader");
     }
 
@@ -126,6 +127,10 @@ public final class SessionFailover {
     void endTransaction() {
         tag = null;
         isInterrupted = false;
+        if (client == null) {
+            // Over gRPC, only a call that has committed nothing is repeated.
+            mode = Mode.FIRST;
+        }
     }
 
     /// Refuses to do again what no rollback has undone.
@@ -133,7 +138,7 @@ public final class SessionFailover {
         if (mode != Mode.FIRST) {
             throw new SqlException(
                             SqlState.T_R_STATEMENT_COMPLETION_UNKNOWN,
-                            "a failover has interrupted the statement, which may have taken effect")
+                            "an earlier run of the statement may have taken effect")
                     .withDetail("No rollback undoes that effect, so it is not repeated.");
         }
     }
