@@ -27,6 +27,8 @@ class LostMessageTest {
 
     private static final String UNKNOWN = "08007";
 
+    private static final long SEED = Long.getLong("calls.seed", 1);
+
     private enum Form {
         TEXT,
         PREPARED,
@@ -65,7 +67,7 @@ class LostMessageTest {
 
     @Test
     void theDriver_reportsWhatIsStored() throws Exception {
-        checkDriver(1, 12);
+        checkDriver(SEED, 12);
     }
 
     @Test
@@ -80,7 +82,7 @@ class LostMessageTest {
 
     @Test
     void sqlTransactions_commitAllOrNothing() throws Exception {
-        checkTransactions(1, 6);
+        checkTransactions(SEED, 6);
     }
 
     /// A key belongs to its session's user, and for any other user it is aborted.
@@ -115,11 +117,10 @@ class LostMessageTest {
     }
 
     @Tag("long")
-    @Tag("release")
     @Tag("clients")
     @Test
     void manyCalls_areReportedAsTheyAreStored() throws Exception {
-        long seed = Long.getLong("seed", new Random().nextLong());
+        long seed = Long.getLong("calls.seed", new Random().nextLong());
         checkDriver(seed, 200);
         checkTransactions(seed, 50);
     }
