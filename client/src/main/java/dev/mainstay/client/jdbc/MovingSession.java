@@ -457,7 +457,8 @@ final class MovingSession {
         }
         if (isInBlock && last != null && last.messages() == 0) {
             // The node answers the request: a ROLLBACK succeeds, and a COMMIT ends the block.
-            next.setMode("REPEATED");
+            // Further Queries would run after the error, and must not commit.
+            next.setMode(last.readies() > 1 ? "COMPARED" : "REPEATED");
             next.write(last.request(), 0, last.request().length);
             next.flush();
         } else if (exchange.isCancelled) {

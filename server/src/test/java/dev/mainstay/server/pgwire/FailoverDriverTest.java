@@ -227,6 +227,19 @@ class FailoverDriverTest {
     }
 
     @Test
+    void aBatchWhoseTransactionIsLost_commitsNothingBehindIt() throws Exception {
+        try (var on = connect(proxy.address(), "&preferQueryMode=simple");
+                var batch = on.createStatement()) {
+            answer(on, "BEGIN; SELECT random()");
+            proxy.cutAll();
+            batch.addBatch("COMMIT");
+            batch.addBatch("UPDATE t SET n = 1");
+            assertFails("40001", batch::executeBatch);
+        }
+        assertThat(answer(other, "SELECT n FROM t")).isEqualTo("0");
+    }
+
+    @Test
     void aReplay_repeatsNoCommit() throws Exception {
         answer(session, "BEGIN; UPDATE t SET n = n + 1; COMMIT AND CHAIN");
         proxy.cutAll();
