@@ -258,6 +258,16 @@ class OutcomesTest {
         assertThat(ask(statement)).startsWith("! 22023 ");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"insert into payment values (2)", "commit"})
+    void aRepeatWithAKeyOfTheSdk_warnsFirst_andThenFails(String next) {
+        var begin = "begin; set local ha.idempotency_key = 'ha.if_written:k'";
+        ask(begin + "; insert into payment values (1); commit");
+
+        assertThat(client.ask(session, begin)).contains("was committed before");
+        assertRepeat(next);
+    }
+
     private void assertRepeat(String text) {
         var error =
                 session.fail(catchThrowableOfType(SqlException.class, () -> session.query(text)));

@@ -23,7 +23,7 @@ public record IdempotencyKey(int database, int role, String text) {
 
     /// Returns whether a transaction that changes nothing uses the key up. A client opts out by a
     /// prefix of the key.
-    boolean isRecordedWithoutChanges() {
+    public boolean isRecordedWithoutChanges() {
         return !text.startsWith("ha.if_written:");
     }
 
