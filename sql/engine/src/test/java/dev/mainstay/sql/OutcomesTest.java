@@ -260,11 +260,11 @@ class OutcomesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"insert into payment values (2)", "commit"})
-    void aRepeatWithAKeyOfTheSdk_warnsFirst_andThenFails(String next) {
+    void aRepeatWithAKeyOfTheSdk_failsOnlyAfterItsSet(String next) {
         var begin = "begin; set local ha.idempotency_key = 'ha.if_written:k'";
         ask(begin + "; insert into payment values (1); commit");
 
-        assertThat(client.ask(session, begin)).contains("was committed before");
+        assertThat(client.ask(session, begin)).isEqualTo("BEGIN\nSET\n");
         assertRepeat(next);
     }
 
