@@ -100,6 +100,8 @@ class DumpGuardTest {
                 "grant select, maintain on t to app",
                 "grant all on t to app; revoke maintain on t from app",
                 "revoke maintain on t from postgres",
+                "alter table t add v tsvector; alter database postgres set ha.stemmer_version ="
+                    + " 'both'",
                 "grant maintain on pg_class to app",
                 "set ha.postgres_version = 18; grant all on t to app; revoke delete on t from app",
                 "set ha.ddl_rules = 17; grant select, insert, update, delete, truncate, references,"

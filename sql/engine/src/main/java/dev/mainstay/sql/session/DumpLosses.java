@@ -121,7 +121,8 @@ final class DumpLosses {
             changed.add("GENERATED ALWAYS in the partitions of table " + table.name());
         }
         // A restore takes the stems in a script of these programs for those of 15.
-        if (catalog.currentDatabase().hasStems18() && StoredStems.areIn(table, catalog)) {
+        if (!catalog.currentDatabase().stemmerVersion().equals("15")
+                && StoredStems.areIn(table, catalog)) {
             changed.add("the text search stems of PostgreSQL 18 in " + table.name());
         }
         return changed;
