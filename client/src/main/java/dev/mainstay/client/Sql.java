@@ -121,9 +121,11 @@ public final class Sql {
             if (!NEEDS_NO_TRANSACTION.contains(e.sqlState())) {
                 throw e;
             }
-            var retries =
-                    new SqlRetries(options.with(SqlLogin.Builder::clearRequireLeader), null)
-                            .afterRun();
+            var retries = new SqlRetries(options.with(SqlLogin.Builder::clearRequireLeader), null);
+            if (e.sqlState().equals("2D000")) {
+                // The procedure has run up to its first COMMIT.
+                retries.afterRun();
+            }
             return SqlTransaction.lastCount(retries.run(it -> it.runWithoutTransaction(command)));
         }
     }

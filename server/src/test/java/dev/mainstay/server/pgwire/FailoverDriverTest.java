@@ -258,6 +258,26 @@ class FailoverDriverTest {
         assertThat(answer(session, "SELECT setval('t_id_seq', 8)")).isEqualTo("8");
     }
 
+    /// Each of these would fail in another way if it ran twice.
+    @Test
+    void aCommandThatCommitsInItsOwnWay_isNotRepeated() throws Exception {
+        var answers = new ArrayList<String>();
+        for (var command :
+                List.of(
+                        "CREATE DATABASE d",
+                        "DROP DATABASE d",
+                        "CREATE INDEX CONCURRENTLY i ON t (n)",
+                        "DROP INDEX CONCURRENTLY i",
+                        "SELECT pg_create_physical_replication_slot('s')",
+                        "SELECT pg_drop_replication_slot('s')")) {
+            try (var on = connect(proxy.address(), "")) {
+                proxy.answerBytes.set(0);
+                answers.add(answer(on, command).split(" ", -1)[0]);
+            }
+        }
+        assertThat(answers).containsExactly("", "", "08007", "08007", "40003", "40003");
+    }
+
     @Test
     void aLargeResult_goesOnOnlyIfItBeginsTheSame() throws Exception {
         var query = "SELECT repeat(%s::text, 1000) FROM generate_series(10, 500) g";

@@ -17,6 +17,6 @@ public interface RetryLog {
     void forbid();
 
     /// Like [#forbid], before an effect that outlasts even the session. Throws 40003 if the client
-    /// repeats the statement after a failover.
+    /// repeats a statement that may have run.
     void beforeLastingEffect();
 }

@@ -198,6 +198,7 @@ public final class SessionSlots implements ReplicationSlots {
         if (slot.plugin() != null) {
             LogicalDecoder.checkPlugin(slot.plugin());
         }
+        context.attempt.beforeLastingEffect();
         // Taking the lock would count as a use of the slot that has the name.
         if (locks.containsKey(name) || store().isPermanent(name) || !tryLock(name, false)) {
             throw SlotStore.exists(name);
