@@ -70,6 +70,7 @@ initialize() {
     sleep 0.3
   done
   create_superuser_and_database "$locale"
+  check_parameters
   rm -f /tmp/scripts-done
   interruptibly run_scripts
   [ -e /tmp/scripts-done ] || fail "a script has called exit, which ends all scripts unless its file is executable"
@@ -77,6 +78,16 @@ initialize() {
   kill $node
   wait $node
   say "the cluster is initialized"
+}
+
+# Fails for a value of `postgres -c` that the node refuses, before an application relies on it.
+check_parameters() {
+  local parameter said
+  for parameter in "${parameters[@]}"; do
+    said=$(sql --quiet --set VERBOSITY=verbose --set "name=${parameter%%=*}" --set "value=${parameter#*=}" \
+      <<<"SELECT set_config(:'name', :'value', false)" 2>&1) ||
+      [[ ! $said =~ ERROR:\ \ (22023|0A000) ]] || fail "-c ${parameter%%=*} is refused: $said"
+  done
 }
 
 create_superuser_and_database() {
@@ -109,6 +120,12 @@ return_reserved_values() {
 # Scripts that were written for PostgreSQL's image call this function by this name.
 docker_process_sql() { sql --dbname "$POSTGRES_DB" "$@"; }
 
+# Fails for a file of PostgreSQL that a script has written, and removes it for the next attempt.
+refuse_file() {
+  rm "$volume/$1"
+  fail "a script has written $volume/$1, which is not read: $2"
+}
+
 run_scripts() {
   local script folder=/docker-entrypoint-initdb.d
   [ ! -e $folder ] || [ -r $folder ] || fail "cannot read $folder"
@@ -127,7 +144,7 @@ run_scripts() {
       *) say "warning: $script is skipped, because its name ends in neither .sh nor .sql" ;;
     esac
   done
-  [ ! -e "$volume/postgresql.conf" ] || say "warning: $volume/postgresql.conf is not read: use ALTER SYSTEM"
-  [ ! -e "$volume/pg_hba.conf" ] || [ -n "$hba_file" ] || say "warning: $volume/pg_hba.conf is not read without -c hba_file"
+  [ ! -e "$volume/postgresql.conf" ] || refuse_file postgresql.conf "use ALTER SYSTEM"
+  [ ! -e "$volume/pg_hba.conf" ] || [ -n "$hba_file" ] || refuse_file pg_hba.conf "name it with -c hba_file"
   touch /tmp/scripts-done
 }
