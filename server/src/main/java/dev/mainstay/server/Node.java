@@ -118,9 +118,6 @@ public final class Node implements AutoCloseable {
                         GrpcTls.of(tls, config.security()));
         core = new NodeReplication(config, identity, threads, grpc, tls, restart);
         gateway = core.gateway;
-        if (tls != null) {
-            tls.knowMembers(() -> ConfiguredTls.memberHosts(config, gateway.membership()));
-        }
         archiver = new Archiver(gateway, core.log, core.source, core.holds, config);
         watches =
                 new WatchService(

@@ -43,6 +43,7 @@ import dev.mainstay.server.site.SuccessorWatch;
 import dev.mainstay.server.transport.GrpcPort;
 import dev.mainstay.server.transport.Halt;
 import dev.mainstay.server.transport.NodeThreads;
+import dev.mainstay.server.trust.ConfiguredTls;
 import dev.mainstay.server.trust.RaftTls;
 import dev.mainstay.statemachine.feed.ChangeFeed;
 import dev.mainstay.statemachine.tuning.Thresholds;
@@ -131,6 +132,7 @@ final class NodeReplication {
         gateway.start(
                 new GroupGateway.Dependencies(log, machine, feed, links, log::isDiskFull),
                 new FormatGate(gateway)::delays);
+        nameMembers(tls);
         incomplete = new IncompleteState(log, machine::store);
         finishReplay();
         source = new LocalSource(gateway, log, identity, config.raft().electionTimeout());
@@ -145,6 +147,12 @@ final class NodeReplication {
         grpc.giveNotice(successors::notice);
         if (log instanceof PulledLog pulled) {
             pulled.start();
+        }
+    }
+
+    private void nameMembers(@Nullable Tls tls) {
+        if (tls != null) {
+            tls.knowMembers(() -> ConfiguredTls.memberHosts(config, gateway.membership()));
         }
     }
 

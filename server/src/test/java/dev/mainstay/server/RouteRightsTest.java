@@ -138,6 +138,9 @@ class RouteRightsTest {
         var key = OperatorKey.read(configured.config().directory()).orElseThrow();
         add("operator", null, Map.of(OperatorKey.HEADER, key));
         var auth = AuthGrpc.newBlockingStub(requireNonNull(callers.get("operator")).channel());
+        // Only a command that has logged in can learn the cluster's format.
+        assertThat(CommandOutput.of(1, "upgrade-check", "--config", configured.file().toString()))
+                .contains("the cluster is already newer");
         createAccounts(key, auth);
         addCallers(ours, auth);
 

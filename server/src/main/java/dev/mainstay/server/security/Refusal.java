@@ -21,7 +21,7 @@ public enum Refusal {
                     + " root"),
     NEEDS_JOIN_TOKEN("this needs a token from mainstay token"),
     ONLY_JOINING("a token is for joining only"),
-    NOT_A_MEMBER("only for members with a certificate");
+    NOT_A_MEMBER("only for members with a certificate, by security.tls.member_ca or member_hosts");
 
     private final String message;
 

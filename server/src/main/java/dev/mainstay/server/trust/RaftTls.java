@@ -113,7 +113,9 @@ public final class RaftTls implements PeerEncryption {
             var secure = tls.acceptMember(accepted, read);
             var chain = Tls.peerChain(secure.getSession());
             if (chain != null && !tls.isMember(chain)) {
-                throw new IOException("it shows a client's certificate");
+                throw new IOException(
+                        "it shows a client's certificate, or that of a member that is not known"
+                            + " yet");
             }
             return line(accepted, secure);
         }
