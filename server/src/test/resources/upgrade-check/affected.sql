@@ -8,11 +8,11 @@ CREATE FUNCTION two(OUT p pair, OUT q int) LANGUAGE plpgsql AS 'BEGIN END';
 CREATE TYPE mood AS ENUM ('ok');
 CREATE FUNCTION shown(mood) RETURNS json LANGUAGE sql AS 'SELECT to_json(1)';
 CREATE CAST (mood AS json) WITH FUNCTION shown(mood);
--- rely on their order -> one(), pathed(integer), shown(mood), two()
--- on the current search_path -> fire(), one(), pathed(integer), two()
+-- rely on their order -> indexed_value(integer), key_count(), one(), pathed(integer), quoting(), shown(mood), two()
+-- on the current search_path -> fire(), indexed_value(integer), key_count(), one(), pathed(integer), two()
 -- with SET search_path -> pathed(integer)
 -- only OUT parameter -> one()
--- 42P02 -> pathed(integer)
+-- 42P02 -> indexed_value(integer), pathed(integer)
 -- cast to json -> mood
 
 CREATE DOMAIN document AS jsonb;
@@ -65,3 +65,30 @@ CREATE INDEX nearest ON points USING hnsw (v vector_l2_ops);
 -- ON ALL FUNCTIONS -> extension vector
 -- Vector indexes -> nearest
 -- 2 kB -> extension vector
+
+-- Grant HISTORY to the roles -> followed_orders
+CREATE TABLE followed_orders (id int PRIMARY KEY);
+GRANT SELECT ON followed_orders TO PUBLIC;
+-- Index the columns that the policies -> tenant_notes
+CREATE TABLE tenant_notes (id int PRIMARY KEY);
+ALTER TABLE tenant_notes ENABLE ROW LEVEL SECURITY;
+-- Replace the keys and tokens -> app.api_token
+ALTER ROLE ALL SET app.api_token = 'secret';
+
+CREATE FUNCTION key_count() RETURNS bigint LANGUAGE plpgsql AS 'BEGIN RETURN (SELECT count(*) FROM kv); END';
+-- write only kv -> key_count()
+
+CREATE FUNCTION quoting() RETURNS int LANGUAGE sql SET backslash_quote = on AS 'SELECT 1';
+-- stored settings whose values are refused -> quoting(): backslash_quote
+
+CREATE ROLE role_maker CREATEROLE;
+-- holders of CREATEROLE -> role_maker
+CREATE FUNCTION indexed_value(int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN $1; END';
+CREATE MATERIALIZED VIEW with_indexed_value AS SELECT indexed_value(1);
+-- indexes and materialized views call -> indexed_value(integer)
+CREATE PROCEDURE plain_call(int) LANGUAGE sql SET search_path = public AS 'SELECT $1';
+-- own search path has every name -> pathed(integer), plain_call(integer)
+ALTER DATABASE shop SET ha.stemmer_version = 'both';
+-- a load may have set -> shop
+ALTER DATABASE shop SET ha.postgres_version = 18;
+-- migrations are written for 15 or 16 -> shop

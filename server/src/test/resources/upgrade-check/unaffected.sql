@@ -6,4 +6,3 @@ CREATE TABLE plain_child (id int REFERENCES plain DEFERRABLE, twice int GENERATE
 CREATE VIEW plain_view AS SELECT id, doc::jsonb, ''::tsvector FROM plain;
 CREATE TABLE parted (id int) PARTITION BY LIST (id);
 CREATE TABLE part PARTITION OF parted DEFAULT;
-CREATE PROCEDURE plain_call(int) LANGUAGE sql SET search_path = public AS 'SELECT $1';

@@ -21,6 +21,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Runs `mainstay upgrade-check` against a node.
 class UpgradeCheckTest {
@@ -50,6 +52,7 @@ class UpgradeCheckTest {
     @AfterEach
     void dropDatabase() throws SQLException {
         node.sql("DROP DATABASE shop WITH (FORCE)");
+        node.sql("DROP ROLE IF EXISTS role_maker, reader; ALTER ROLE ALL RESET ALL");
     }
 
     @Test
@@ -70,7 +73,10 @@ class UpgradeCheckTest {
         var cases = matches("-- (.*) -> (.*)", script);
         for (var each : cases) {
             assertThat(unaffected).doesNotContain(each.group(1));
-            assertThat(matches("    in database shop: (.*)", item(affected, each.group(1))))
+            assertThat(
+                            matches(
+                                    "    in (?:database shop|the cluster): (.*)",
+                                    item(affected, each.group(1))))
                     .as(each.group(1))
                     .map(found -> found.group(1).replace("public.", ""))
                     .containsExactly(each.group(2).split(", "));
@@ -78,8 +84,10 @@ class UpgradeCheckTest {
         assertThat(item(affected, "old timelines")).contains("in the cluster: ha.archive is set");
         assertThat(item(affected, "read leases")).contains("in the cluster: read leases are off");
         assertThat(items(run(0, "--from", "0.1", "--all")))
-                .as("every condition has a case: the script's, two settings and the empty index")
-                .hasSize(items(unaffected).size() + cases.size() + 3);
+                .as(
+                        "every condition has a case: the script's, two settings, the empty index,"
+                                + " and six of 0.5")
+                .hasSize(items(unaffected).size() + cases.size() + 9);
     }
 
     /// Only 0.3 can create such an index, so the query reads a substitute for the catalog.
@@ -90,6 +98,37 @@ class UpgradeCheckTest {
                 "WITH pg_index (indexrelid, indisvalid, indisready) AS (VALUES"
                         + " (1, true, true), (2, false, false), (3, true, false)) ";
         assertThat(node.sql(catalog + query.group())).isEqualTo("3");
+    }
+
+    /// A test's node is local, and this build stores no key as a setting. So the queries read
+    /// substitutes.
+    @ParameterizedTest
+    @CsvSource({
+        "Give a password to each role, off, postgres",
+        "Give each client of the gRPC port, on, the cluster has TLS",
+        "If one authority, on, /etc/ca.crt",
+        "Set security.insecure, off, 0.0.0.0",
+        "Check these rules, off, line 1",
+        "Remove ha.idempotency_key, off, a database"
+    })
+    void aBreakOfANodesConfiguration_isFound(String title, String ssl, String found)
+            throws Exception {
+        var items = resource("cli/upgrade/from-0.5.txt");
+        var query =
+                matches("(?s)" + title + ".*?\n {4}(SELECT.*?)\n\n", items)
+                        .getFirst()
+                        .group(1)
+                        .replace("current_setting('ssl')", "'" + ssl + "'")
+                        .replace("current_setting('listen_addresses')", "'0.0.0.0'")
+                        .replace("current_setting('ssl_ca_file')", "'/etc/ca.crt'");
+        var catalog =
+                """
+                WITH pg_hba_file_rules (line_number, address, database, user_name) AS (
+                    VALUES (1, 'all', '{all}'::text[], '{/^x}'::text[])),
+                pg_db_role_setting (setrole, setconfig) AS (
+                    VALUES (0::oid, '{ha.idempotency_key=k}'::text[]))
+                """;
+        assertThat(node.sql(catalog + query)).contains(found);
     }
 
     @Test
@@ -103,8 +142,11 @@ class UpgradeCheckTest {
     @Test
     void aFailedQuery_marksOnlyItsItem() throws Exception {
         execute("shop", "CREATE ROLE reader LOGIN; REVOKE SELECT ON pg_cast FROM PUBLIC");
-        assertThat(item(check(3, "user=reader", "--from", "0.4"), "[check failed]"))
-                .contains("cast to json", "cannot check database shop", "permission denied");
+        var output = check(3, "user=reader", "--from", "0.4");
+        assertThat(item(output, "cast to json"))
+                .startsWith("[check failed]")
+                .contains("cannot check database shop", "permission denied");
+        assertThat(output).doesNotContain("stemmer_version = 'both'");
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// Checks the structure of the manual, without a cluster.
@@ -19,16 +20,18 @@ class ManualLinksTest {
     @Test
     void everyLink_leadsToAFile_andToAHeadingInIt() throws IOException {
         var broken = new ArrayList<String>();
-        for (var name : ManualPage.names()) {
+        for (var name :
+                Stream.concat(ManualPage.names().stream(), Stream.of("CHANGELOG.md")).toList()) {
             var page = ManualPage.CHECKOUT.resolve(name);
             for (var link : LINK.matcher(ManualPage.read(name).prose()).results().toList()) {
                 var file =
                         link.group(1).isEmpty()
                                 ? page
                                 : page.resolveSibling(link.group(1)).normalize();
-                // The package carries docs/ and nothing else of the checkout.
+                // The package carries docs/ and the changelog, and nothing else of the checkout.
                 boolean isPackaged =
                         name.equals("README.md")
+                                || file.endsWith("CHANGELOG.md")
                                 || file.startsWith(ManualPage.CHECKOUT.resolve("docs"));
                 if (!isPackaged
                         || !Files.exists(file)
