@@ -36,7 +36,7 @@ archive:
   keySecret: ""
   # Restores the archive if no node has data.
   restore: false
-  # Options of `mainstay restore`, such as --target-time=2026-01-31T12:00:00Z.
+  # Options of `mainstay restore`: --replace or --copy, and others such as --target-time=2026-01-31T12:00:00Z.
   restoreOptions: ""
 
 # Makes the nodes a standby cluster if none of them has data. It needs existingSecret and user, with the primary's values.

@@ -3,9 +3,14 @@ package dev.mainstay.server;
 import dev.mainstay.consensus.ReplayGap;
 import dev.mainstay.consensus.ReplicatedLog;
 import dev.mainstay.consensus.Role;
+import dev.mainstay.server.gateway.Gateway;
+import dev.mainstay.server.gateway.Readiness;
 import dev.mainstay.statemachine.Store;
+import dev.mainstay.support.Deadline;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /// Says what this node's state may lack after a start, and keeps a state that may lack much out of
@@ -26,6 +31,18 @@ record IncompleteState(ReplicatedLog log, Supplier<Store> store) {
             case LAST_SECOND -> List.of(LAST_SECOND);
             case UNKNOWN -> List.of(UNKNOWN);
         };
+    }
+
+    /// Waits until the state has every commit that was acknowledged before the call.
+    Store caughtUp(Gateway gateway, Duration timeout) throws IOException {
+        var ready = new CompletableFuture<Readiness>();
+        gateway.whenStrict(Deadline.in(timeout), ready::complete);
+        if (!(ready.join() instanceof Readiness.Ready)) {
+            throw new IOException(
+                    "this node cannot catch up with a leader, so it may lack commits. To save what"
+                            + " it has, add --local");
+        }
+        return forBackup();
     }
 
     Store forBackup() throws IOException {

@@ -280,6 +280,11 @@ public final class Node implements AutoCloseable {
                                 etcd.unlessDiverged(
                                         new BackupService(
                                                         core.incomplete::forBackup,
+                                                        () ->
+                                                                core.incomplete.caughtUp(
+                                                                        gateway,
+                                                                        config.limits()
+                                                                                .requestTimeout()),
                                                         identity.group(),
                                                         scratch)
                                                 .definition()),

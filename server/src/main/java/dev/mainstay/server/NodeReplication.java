@@ -140,7 +140,7 @@ final class NodeReplication {
         sites = new SiteService(site);
         siteWatch = new SiteWatch(site);
         siteWatch.checkAtStart();
-        successors = new SuccessorWatch(site, identity.isNew() && !identity.founders().isEmpty());
+        successors = new SuccessorWatch(site);
         successors.checkAtStart();
         epochWatch = new EpochWatch(site);
         epochWatch.checkAtStart();
@@ -294,7 +294,6 @@ final class NodeReplication {
         jobs.everywhere("watch for a successor", successors::check)
                 .reporting(successors::problems)
                 .every(Duration.ofSeconds(2));
-        jobs.onTimer("note the leader", successors::noteLeader).every(Duration.ofMillis(500));
         jobs.everywhere("check standbys and replicas", () -> copies.check(site))
                 .reporting(copies::problems)
                 .every(Duration.ofSeconds(5));

@@ -60,8 +60,17 @@ class LostHostTest {
             var backup = folder.resolve("all.bak");
             assertThat(
                             CommandOutput.of(
+                                    1,
+                                    "backup",
+                                    "--config",
+                                    second.file().toString(),
+                                    backup.toString()))
+                    .contains("may lack commits", "--local");
+            assertThat(
+                            CommandOutput.of(
                                     0,
                                     "backup",
+                                    "--local",
                                     "--endpoints",
                                     second.address(),
                                     "--user",

@@ -84,7 +84,7 @@ class RestartTest {
         node.awaitJournal("ready to accept");
         assertThat(node.journal()).contains("has not yet caught up with a leader");
         node.awaitSql("SELECT detail FROM ha.health", ".*n0 has not yet caught up with a leader.*");
-        var refused = node.attempt("backup", backup);
+        var refused = node.attempt("backup", "--local", backup);
         assertThat(refused.exit()).isNotZero();
         assertThat(refused.err()).contains("may lack any number of commits");
         node.kill();
@@ -92,7 +92,8 @@ class RestartTest {
         Files.write(applied, position);
         node.start();
         node.awaitJournal("ready to accept");
-        node.run("backup", backup);
+        assertThat(node.attempt("backup", backup).err()).contains("--local");
+        node.run("backup", "--local", backup);
         node.awaitNumbers("1");
         assertRestores(backup, "1");
     }

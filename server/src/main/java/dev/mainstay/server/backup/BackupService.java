@@ -1,6 +1,6 @@
 package dev.mainstay.server.backup;
 
-import dev.mainstay.client.proto.SnapshotRequest;
+import com.google.protobuf.BoolValue;
 import dev.mainstay.client.proto.SnapshotResponse;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -15,45 +15,50 @@ import java.util.Iterator;
 
 /// The gRPC service `mainstay.v1.Backups`: streams a backup of this member's state, in etcd's
 /// snapshot messages.
+///
+/// The request says whether the member's own state suffices. Otherwise the backup has every commit
+/// that was acknowledged before the request, or fails.
 public final class BackupService {
 
     private static final String NAME = "mainstay.v1.Backups";
 
-    private static final MethodDescriptor<SnapshotRequest, SnapshotResponse> BACKUP =
-            MethodDescriptor.<SnapshotRequest, SnapshotResponse>newBuilder()
+    private static final MethodDescriptor<BoolValue, SnapshotResponse> BACKUP =
+            MethodDescriptor.<BoolValue, SnapshotResponse>newBuilder()
                     .setType(MethodDescriptor.MethodType.SERVER_STREAMING)
                     .setFullMethodName(MethodDescriptor.generateFullMethodName(NAME, "Backup"))
-                    .setRequestMarshaller(
-                            ProtoUtils.marshaller(SnapshotRequest.getDefaultInstance()))
+                    .setRequestMarshaller(ProtoUtils.marshaller(BoolValue.getDefaultInstance()))
                     .setResponseMarshaller(
                             ProtoUtils.marshaller(SnapshotResponse.getDefaultInstance()))
                     .build();
 
-    private final LiveState store;
+    private final LiveState local;
+    private final LiveState current;
     private final long cluster;
     private final Path scratch;
 
+    /// @param current waits until the state has every acknowledged commit
     /// @param scratch holds checkpoints while they are sent; on the state's disk, so that they take
     ///   almost no space
-    public BackupService(LiveState store, long cluster, Path scratch) {
-        this.store = store;
+    public BackupService(LiveState local, LiveState current, long cluster, Path scratch) {
+        this.local = local;
+        this.current = current;
         this.cluster = cluster;
         this.scratch = scratch;
     }
 
     /// Asks the node behind `channel` for a backup.
-    public static Iterator<SnapshotResponse> ask(Channel channel) {
+    public static Iterator<SnapshotResponse> ask(Channel channel, boolean isLocal) {
         return ClientCalls.blockingServerStreamingCall(
-                channel, BACKUP, CallOptions.DEFAULT, SnapshotRequest.getDefaultInstance());
+                channel, BACKUP, CallOptions.DEFAULT, BoolValue.of(isLocal));
     }
 
     public ServerServiceDefinition definition() {
         return ServerServiceDefinition.builder(NAME)
                 .addMethod(
                         BACKUP,
-                        ServerCalls.asyncServerStreamingCall((request, answer) ->
+                        ServerCalls.asyncServerStreamingCall((isLocal, answer) ->
                                 new BackupStream(
-                                                store,
+                                                isLocal.getValue() ? local : current,
                                                 cluster,
                                                 scratch,
                                                 (ServerCallStreamObserver<SnapshotResponse>) answer)

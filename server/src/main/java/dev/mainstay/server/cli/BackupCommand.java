@@ -47,6 +47,13 @@ final class BackupCommand implements Callable<Integer> {
 
     @Mixin private ConnectionOptions access = new ConnectionOptions();
 
+    @Option(
+            names = "--local",
+            description =
+                    "Save what the node has, even without a leader. The newest commits may be"
+                            + " missing.")
+    private boolean isLocal;
+
     @Parameters(paramLabel = "FILE", description = "The file to write; it must not exist.")
     private Path file = Path.of("");
 
@@ -75,14 +82,7 @@ final class BackupCommand implements Callable<Integer> {
             Files.deleteIfExists(part);
             try (var remote = new RemoteAdmin(endpoint, access);
                     var out = PrivateFiles.create(part)) {
-                var progress = new Progress(out);
-                remote.backup((bytes, remaining) -> {
-                    // A leader that appears during the transfer adds nothing to the backup.
-                    if (out.size() == 0) {
-                        warnIfAlone(remote);
-                    }
-                    progress.take(bytes, remaining);
-                });
+                remote.backup(isLocal, new Progress(out)::take);
                 out.force(true);
                 return;
             } catch (CommandFailure e) {
@@ -90,19 +90,6 @@ final class BackupCommand implements Callable<Integer> {
             }
         }
         throw new CommandFailure("no node gives a backup: " + String.join("; ", failures));
-    }
-
-    private static void warnIfAlone(RemoteAdmin remote) {
-        try {
-            if (remote.members().getLeader().isEmpty()) {
-                System.err.printf(
-                        "mainstay: %s has no leader: the backup may lack the newest commits, and"
-                            + " after a loss of power the last second that the node had shown%n",
-                        remote);
-            }
-        } catch (CommandFailure e) {
-            System.err.println("mainstay: the backup's age is unknown: " + e.getMessage());
-        }
     }
 
     /// Writes the received bytes, and prints the progress every two seconds.

@@ -21,8 +21,7 @@ import java.util.stream.Stream;
 /// @param member the id of the node that gives the notice
 /// @param rank see [Epochs#restoreRank]
 /// @param isReplacement whether the operator has said that the cluster replaces its ancestors
-/// @param ageMillis the time since the restore; [#ESTABLISHED] unless the restored cluster is in
-///   the first seconds of its first run
+/// @param ageMillis a part of the signed text, which only releases up to 0.5 vary and use
 record SuccessorNotice(
         String member, long rank, boolean isReplacement, long ageMillis, List<String> signatures) {
 
@@ -43,8 +42,7 @@ record SuccessorNotice(
     }
 
     /// @param secret empty if the cluster has none
-    static SuccessorNotice of(
-            Epochs epochs, String secret, String member, long ageMillis, Question question) {
+    static SuccessorNotice of(Epochs epochs, String secret, String member, Question question) {
         if (epochs.restores().isEmpty()) {
             return NONE;
         }
@@ -53,7 +51,7 @@ record SuccessorNotice(
                         member,
                         epochs.restoreRank(),
                         epochs.restores().getLast().cause().replacesCluster(),
-                        ageMillis,
+                        ESTABLISHED,
                         List.of());
         var signatures = new ArrayList<String>();
         epochs.ancestors().forEach(id -> signatures.add(unsigned.sign(id.toString(), question)));
@@ -61,7 +59,7 @@ record SuccessorNotice(
             signatures.add(unsigned.sign(secret, question));
         }
         return new SuccessorNotice(
-                member, unsigned.rank, unsigned.isReplacement, ageMillis, signatures);
+                member, unsigned.rank, unsigned.isReplacement, ESTABLISHED, signatures);
     }
 
     /// Returns [#NONE] for any text that is no notice.

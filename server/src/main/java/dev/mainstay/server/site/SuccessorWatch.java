@@ -6,7 +6,6 @@ import dev.mainstay.consensus.LogOperationException;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.Membership;
 import dev.mainstay.server.admin.TextCalls;
-import dev.mainstay.server.gateway.Readiness;
 import dev.mainstay.server.site.SuccessorNotice.Question;
 import dev.mainstay.server.site.SuccessorSearch.Claim;
 import dev.mainstay.server.transport.Halt;
@@ -17,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -25,9 +23,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,8 +30,8 @@ import org.slf4j.LoggerFactory;
 /// do not elect a second leader. The node keeps its data, which may have commits that the new
 /// cluster lacks. Thread-safe.
 ///
-/// A cluster is replaced if a [SuccessorSearch] finds a claim, with two exceptions that `ha.health`
-/// reports: the claim lacks a required [ClusterSecret], or comes from one of the [SparedCopies].
+/// A cluster is replaced if a [SuccessorSearch] finds a claim. A claim that lacks a required
+/// [ClusterSecret] is only reported in `ha.health`.
 public final class SuccessorWatch {
 
     private static final Logger LOG = LoggerFactory.getLogger(SuccessorWatch.class);
@@ -44,7 +39,6 @@ public final class SuccessorWatch {
     /// Names the successor, so that the node stays down while the successor is unreachable.
     private static final String MARKER = "superseded";
 
-    private static final String SPARES = "SparesCopy";
     private static final String WATCHES = "WatchesSuccessors";
 
     /// How long a starting node waits for silent addresses before it relies on a fellow member.
@@ -53,23 +47,12 @@ public final class SuccessorWatch {
     /// How long a search stays current. Two searches of an address that is silent take less.
     private static final Duration CURRENT = Duration.ofSeconds(20);
 
-    /// How long a restored cluster counts as just begun. Every node that reaches it asks sooner.
-    private static final Duration BEGINNING = Duration.ofSeconds(30);
-
-    private static final Duration MAJORITY_WAIT = Duration.ofSeconds(3);
-
-    /// How long a running node that has found a successor may go on while it asks the voters.
+    /// How long a starting node waits for a voter to say that it has searched.
     private static final Duration VOTER_WAIT = Duration.ofSeconds(5);
-
-    /// A starting node takes no writes and its first call is slow, so it waits longer.
-    private static final Duration VOTER_WAIT_AT_START = Duration.ofSeconds(30);
 
     private final SiteNode node;
     private final SuccessorSearch search;
     private final ClusterSecret secret;
-    private final SparedCopies spared = new SparedCopies(System::nanoTime, this::hasMajority);
-    private final boolean createsCluster;
-    private final long startedNanos = System.nanoTime();
 
     /// Until when the last search without a successor is current. Volatile: written by [#check].
     private volatile Deadline searched = Deadline.now();
@@ -77,38 +60,23 @@ public final class SuccessorWatch {
     /// Volatile: written by [#check].
     private volatile List<String> problems = List.of();
 
-    /// @param createsCluster whether this is the first start of one of a cluster's first members
-    public SuccessorWatch(SiteNode node, boolean createsCluster) {
+    public SuccessorWatch(SiteNode node) {
         this.node = node;
-        this.createsCluster = createsCluster;
         search = new SuccessorSearch(node);
         secret = new ClusterSecret(node);
     }
 
     /// Returns the text of this node's own notice. Does not block.
     public String notice(String nonce) {
-        var epochs = search.epochs.get();
-        long ranMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos);
-        long ageMillis =
-                createsCluster && ranMillis < BEGINNING.toMillis()
-                        ? Math.max(ranMillis, System.currentTimeMillis() - epochs.restoreRank())
-                        : SuccessorNotice.ESTABLISHED;
         var question = new Question(search.ownAddress, nonce);
-        return SuccessorNotice.of(epochs, secret.text(), node.self.toString(), ageMillis, question)
+        return SuccessorNotice.of(
+                        search.epochs.get(), secret.text(), node.self.toString(), question)
                 .text();
     }
 
-    /// Returns the methods of [SiteNode#PEERS] by which a fellow member uses this node's evidence.
+    /// Returns the method of [SiteNode#PEERS] by which a fellow member uses this node's search.
     Map<String, TextCalls.Handler> methods() {
-        return Map.of(
-                WATCHES,
-                _ -> answer(!searched.hasPassed()),
-                SPARES,
-                request ->
-                        answer(
-                                spared.spares(
-                                        Long.parseLong(request.getOrDefault("founded", "")),
-                                        Long.parseLong(request.getOrDefault("age", "")))));
+        return Map.of(WATCHES, _ -> answer(!searched.hasPassed()));
     }
 
     private static Map<String, String> answer(boolean isYes) {
@@ -118,13 +86,6 @@ public final class SuccessorWatch {
     /// Returns the claims for which this node has not stopped, for `ha.health`. Does not block.
     public List<String> problems() {
         return problems;
-    }
-
-    /// Notes whether the cluster has a leader. Called twice a second; does not block.
-    public void noteLeader() {
-        if (node.gateway.status().leader() != null) {
-            spared.noteLeader();
-        }
     }
 
     /// Fails if an earlier run has found a successor.
@@ -143,9 +104,9 @@ public final class SuccessorWatch {
     /// Asks once before the node's ports open, so that an old node that returns takes no write.
     public void checkAtStart() throws CannotStartException {
         var ignored = new ConcurrentSkipListSet<String>();
-        var successor = find(() -> searchAtStart(ignored), otherVoters(), VOTER_WAIT_AT_START);
-        if (successor != null) {
-            throw new CannotStartException(retire(successor));
+        var successor = searchAtStart(ignored);
+        if (successor.isPresent()) {
+            throw new CannotStartException(retire(successor.get().address()));
         }
     }
 
@@ -155,7 +116,7 @@ public final class SuccessorWatch {
         var found = search.start(List.of(), claim -> counts(claim, ignored));
         if (!Deadline.in(START_WAIT).awaitUninterruptibly(Duration.ofMillis(5), found::isDone)) {
             var _ =
-                    askVoters(otherVoters(), WATCHES, Map.of(), VOTER_WAIT)
+                    findSearchingVoter()
                             .thenAccept(voter ->
                                     voter.ifPresent(_ -> found.complete(Optional.empty())));
         }
@@ -174,15 +135,10 @@ public final class SuccessorWatch {
         var current = Deadline.in(CURRENT);
         var fellows = fellows(members);
         var ignored = new ConcurrentSkipListSet<String>();
-        var successor =
-                find(
-                        () -> search.start(fellows, claim -> counts(claim, ignored)).join(),
-                        otherVoters().stream().filter(fellows::contains).toList(),
-                        VOTER_WAIT);
-        if (successor != null) {
-            // An orderly stop would let the node acknowledge further writes.
-            Halt.now(retire(successor));
-        }
+        // An orderly stop would let the node acknowledge further writes.
+        search.start(fellows, claim -> counts(claim, ignored))
+                .join()
+                .ifPresent(successor -> Halt.now(retire(successor.address())));
         searched = current;
         var found = List.copyOf(ignored);
         found.stream().filter(text -> !problems.contains(text)).forEach(LOG::warn);
@@ -211,24 +167,6 @@ public final class SuccessorWatch {
         return fellows;
     }
 
-    /// Returns the address of a successor that none of `voters` spares; null if there is none.
-    private @Nullable String find(
-            Supplier<Optional<Claim>> claims, Collection<String> voters, Duration timeout) {
-        for (var claim = claims.get(); claim.isPresent(); claim = claims.get()) {
-            var notice = claim.get().notice();
-            var copy =
-                    Map.of(
-                            "founded", Long.toString(notice.rank()),
-                            "age", Long.toString(notice.ageMillis()));
-            if (notice.isReplacement()
-                    || askVoters(voters, SPARES, copy, timeout).join().isEmpty()) {
-                return claim.get().address();
-            }
-            spared.add(notice.rank());
-        }
-        return null;
-    }
-
     /// Returns whether a claim is a reason to stop, and otherwise describes it in `ignored`.
     private boolean counts(Claim claim, Set<String> ignored) {
         var notice = claim.notice();
@@ -238,41 +176,18 @@ public final class SuccessorWatch {
                             .formatted(claim.address()));
             return false;
         }
-        if (!notice.isReplacement() && spared.spares(notice.rank(), notice.ageMillis())) {
-            ignored.add(
-                    "a restored copy of this cluster runs at %s, where clients may take it for a member: stop one of the two clusters"
-                            .formatted(claim.address()));
-            return false;
-        }
         return true;
     }
 
-    private boolean hasMajority() {
-        var ready = new CompletableFuture<Boolean>();
-        node.gateway.whenStrict(
-                Deadline.in(MAJORITY_WAIT),
-                readiness -> ready.complete(readiness instanceof Readiness.Ready));
-        return ready.completeOnTimeout(false, MAJORITY_WAIT.toMillis(), TimeUnit.MILLISECONDS)
-                .join();
-    }
-
-    private List<String> otherVoters() {
+    /// Begins to ask the other voters. The result is the first that has lately searched in vain.
+    private CompletableFuture<Optional<String>> findSearchingVoter() {
         var others = node.gateway.membership().without(node.self::equals);
-        return others.voters().stream().map(Member::grpcAddress).toList();
-    }
-
-    /// Begins to call one of the [#methods]. The result is the first voter that says yes.
-    private CompletableFuture<Optional<String>> askVoters(
-            Collection<String> voters,
-            String method,
-            Map<String, String> arguments,
-            Duration timeout) {
         return SuccessorSearch.firstAnswer(
-                voters.stream(),
-                timeout,
+                others.voters().stream().map(Member::grpcAddress),
+                VOTER_WAIT,
                 voter -> {
                     try {
-                        var reply = node.call(voter, method, arguments, timeout);
+                        var reply = node.call(voter, WATCHES, Map.of(), VOTER_WAIT);
                         return Optional.of(voter).filter(_ -> reply.equals(answer(true)));
                     } catch (LogOperationException e) {
                         LOG.info(

@@ -9,7 +9,7 @@
 ///   reports a standby or replica that is down.
 /// - On every node: [SuccessorWatch] stops the node once a restore or a recovery has replaced its
 ///   cluster. [SuccessorSearch] asks for a [SuccessorNotice], the [ClusterSecret] proves the
-///   notice, and [SparedCopies] tells a trial from a replacement.
+///   notice.
 /// - A node changes sides by a [RoleChange], under one of the [SiteIds]. [ForkImages] sets a fenced
 ///   state back, and saves a diverged one.
 /// - [SiteNode] is what all of them need of the node.

@@ -21,7 +21,7 @@ class SuccessorNoticeTest {
     }
 
     private static SuccessorNotice notice(Epochs theirs, String secret) {
-        return SuccessorNotice.parse(SuccessorNotice.of(theirs, secret, "n0", 7, QUESTION).text());
+        return SuccessorNotice.parse(SuccessorNotice.of(theirs, secret, "n0", QUESTION).text());
     }
 
     private static boolean succeeds(Epochs theirs, long cluster, Epochs own) {
@@ -65,7 +65,7 @@ class SuccessorNoticeTest {
         for (var other :
                 List.of(
                         text.replace(" 5000 ", " 6000 "),
-                        text.replace(" 7 ", " 8 "),
+                        text.replace(" " + SuccessorNotice.ESTABLISHED + " ", " 8 "),
                         text.replace(" true ", " false "),
                         "",
                         "HTTP/1.1 400 Bad Request from a proxy")) {

@@ -367,9 +367,9 @@ public final class RemoteAdmin implements AutoCloseable {
     }
 
     /// Downloads a backup, without a timeout.
-    public void backup(Bytes bytes) throws CommandFailure, IOException {
+    public void backup(boolean isLocal, Bytes bytes) throws CommandFailure, IOException {
         try {
-            var answers = BackupService.ask(channel);
+            var answers = BackupService.ask(channel, isLocal);
             while (answers.hasNext()) {
                 var part = answers.next();
                 bytes.take(part.getBlob().asReadOnlyByteBuffer(), part.getRemainingBytes());

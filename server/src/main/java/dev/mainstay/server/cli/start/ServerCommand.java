@@ -332,8 +332,9 @@ public final class ServerCommand implements Callable<Integer> {
         try {
             Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
         } catch (IOException e) {
-            LoggerFactory.getLogger(ServerCommand.class)
-                    .warn("other users may be able to read {}: {}", directory, e.toString());
+            throw new IOException(
+                    "cannot close %s to other users: make this user its owner".formatted(directory),
+                    e);
         }
     }
 
