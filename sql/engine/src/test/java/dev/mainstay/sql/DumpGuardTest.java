@@ -101,7 +101,7 @@ class DumpGuardTest {
                 "grant all on t to app; revoke maintain on t from app",
                 "revoke maintain on t from postgres",
                 "alter table t add v tsvector; alter database postgres set ha.stemmer_version ="
-                    + " 'both'",
+                        + " 'both'",
                 "grant maintain on pg_class to app",
                 "set ha.postgres_version = 18; grant all on t to app; revoke delete on t from app",
                 "set ha.ddl_rules = 17; grant select, insert, update, delete, truncate, references,"
@@ -295,5 +295,23 @@ class DumpGuardTest {
         assertThat(dumpError("child")).contains("! 0A000", "virtual generated column v");
         ask("alter table child drop v, add n int, add not null n not valid");
         assertThat(dumpError("child")).contains("! 0A000", "NOT NULL NOT VALID on column n");
+    }
+
+    @Test
+    void aDump_warnsOfThePrivilegeHistory() {
+        var client = new TextClient();
+        try (var session = server.open(client)) {
+            ask(TABLE + "grant all on t to app");
+            client.ask(session, TABLES);
+            assertThat(client.notices).isEmpty();
+
+            ask("grant history on t to app");
+            ask("alter default privileges grant history on tables to app");
+            client.ask(session, TABLES);
+            assertThat(client.notices)
+                    .singleElement()
+                    .asString()
+                    .contains("HISTORY", "on t; in the default privileges of role postgres");
+        }
     }
 }

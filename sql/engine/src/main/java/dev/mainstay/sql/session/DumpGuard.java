@@ -3,6 +3,7 @@ package dev.mainstay.sql.session;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.setting.ServerVersion;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,6 +60,7 @@ final class DumpGuard {
     void check(String query) {
         if (query.startsWith(TABLES)) {
             isPgDump18 = query.contains("relallfrozen");
+            warnOfHistoryGrants();
         }
         if (context.backend.isDumping || query.startsWith(TABLES)) {
             context.backend.isDumping = context.block.state() == TransactionBlock.State.OPEN;
@@ -76,6 +78,21 @@ final class DumpGuard {
         } else if (query.startsWith(DEFAULT_GRANTS)) {
             refuse(catalog -> DumpLosses.changedGrants(catalog, isPgDump18));
         }
+    }
+
+    /// Only warns, because no program could dump the privilege, and its loss opens nothing.
+    private void warnOfHistoryGrants() {
+        var lost = DumpLosses.historyGrants(context.node.currentCatalog(context.databaseOid));
+        if (!lost.isEmpty()) {
+            context.warn(
+                    SqlState.WARNING,
+                    "a dump cannot hold the privilege HISTORY, so grant it again after a restore: "
+                            + list(lost));
+        }
+    }
+
+    private static String list(List<String> objects) {
+        return String.join("; ", objects.subList(0, Math.min(objects.size(), NAMED_OBJECTS_MAX)));
     }
 
     private boolean isAt15() {
@@ -128,16 +145,7 @@ final class DumpGuard {
             throw SqlErrors.notSupported(
                             "a dump in the shape of PostgreSQL 15 cannot hold "
                                     + changed.getFirst())
-                    .withDetail(
-                            "It would change or drop: %s."
-                                    .formatted(
-                                            String.join(
-                                                    "; ",
-                                                    changed.subList(
-                                                            0,
-                                                            Math.min(
-                                                                    changed.size(),
-                                                                    NAMED_OBJECTS_MAX)))))
+                    .withDetail("It would change or drop: %s.".formatted(list(changed)))
                     .withHint(HINT);
         }
     }

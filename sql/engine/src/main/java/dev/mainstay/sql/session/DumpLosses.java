@@ -18,6 +18,7 @@ import dev.mainstay.sql.catalog.Shape18;
 import dev.mainstay.sql.catalog.StoredStems;
 import dev.mainstay.sql.catalog.Subscription;
 import dev.mainstay.sql.kind.AclKind;
+import dev.mainstay.sql.kind.AclPrivilege;
 import dev.mainstay.sql.kind.DdlRules;
 import dev.mainstay.sql.kind.IdentityKind;
 import dev.mainstay.sql.setting.ServerVersion;
@@ -157,6 +158,34 @@ final class DumpLosses {
             }
         }
         return changed;
+    }
+
+    /// Returns where a role other than the owner has the privilege HISTORY, which no dump holds.
+    static List<String> historyGrants(CatalogView catalog) {
+        var places = new ArrayList<String>();
+        for (var object : catalog.objects(CatalogPrefix.GRANTS)) {
+            var grants = (Grants) object;
+            var table =
+                    grants.catalog() == BuiltInObjects.CLASS_RELATION
+                            ? catalog.relation(grants.object())
+                            : null;
+            if (table != null && grantsHistory(grants.list(), table.owner())) {
+                places.add("on " + IdentifierQuoting.quote(table.name()));
+            }
+        }
+        for (var object : catalog.objects(CatalogPrefix.DEFAULT_GRANTS)) {
+            var grants = (DefaultGrants) object;
+            if (grantsHistory(grants.list(), grants.role())) {
+                places.add("in the default privileges of role " + roleName(catalog, grants.role()));
+            }
+        }
+        return places;
+    }
+
+    private static boolean grantsHistory(List<Grants.Grant> acl, int owner) {
+        return acl.stream()
+                .anyMatch(grant ->
+                        grant.grantee() != owner && AclPrivilege.HISTORY.isIn(grant.privileges()));
     }
 
     private static boolean needsNewerDump(List<Grants.Grant> acl) {
