@@ -18,6 +18,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// What becomes of clients' positions when a restore or a promotion drops the newest commits.
 class LostPositionsTest {
 
+    /// A time in 2027, so that the gap also moves the lower 32 bits of the revisions.
+    private static final long FORK_MICROS = 1_800_000_000_000_000L;
+
     private final MemoryReplica replica = new MemoryReplica();
     private final TransactionManager transactions = replica.newTransactionManager();
     private final MemoryServer server = new MemoryServer(transactions);
@@ -38,7 +41,7 @@ class LostPositionsTest {
         var pipeline = replica.openPipeline();
         try (var view = replica.open()) {
             var id = new TxnId(0, replica.newId());
-            pipeline.send(new Fork(id, view.position().revision(), 0, null), 0, _ -> {});
+            pipeline.send(new Fork(id, view.position().revision(), FORK_MICROS, null), 0, _ -> {});
         }
         pipeline.finish();
         for (int i = 2; i <= 9; i++) {
@@ -91,6 +94,12 @@ class LostPositionsTest {
         assertThat(ask(advance.formatted(kept))).doesNotStartWith("! ");
         assertThat(ask(advance.formatted(lost))).startsWith("! 55000 ");
         assertThat(ask(advance.formatted(newest))).isEqualTo(newest);
+    }
+
+    @Test
+    void theAgeOfARow_leavesTheGapOut() {
+        assertThat(ask("select string_agg(age(xmin)::text, ' ' order by a) from t"))
+                .isEqualTo("10 8 7 6 5 4 3 2 1");
     }
 
     @Test

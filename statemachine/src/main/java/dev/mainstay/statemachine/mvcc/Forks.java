@@ -115,6 +115,20 @@ public record Forks(List<Gap> gaps) {
         return count;
     }
 
+    /// Returns the newest revision of this history, up to `last`, that has these lower 32 bits.
+    public OptionalLong withLowerBits(int bits, long last) {
+        long end = last;
+        for (var gap : gaps.reversed()) {
+            long revision = end - Integer.toUnsignedLong((int) end - bits);
+            if (revision >= gap.endRevision) {
+                return OptionalLong.of(revision);
+            }
+            end = gap.revision;
+        }
+        long revision = end - Integer.toUnsignedLong((int) end - bits);
+        return revision > 0 ? OptionalLong.of(revision) : OptionalLong.empty();
+    }
+
     /// Returns the revision that has a [#count].
     public long revisionAt(long count) {
         long revision = count;

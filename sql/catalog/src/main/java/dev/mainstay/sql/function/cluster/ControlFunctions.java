@@ -11,6 +11,7 @@ import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.Types;
 import dev.mainstay.sql.type.time.Timestamps;
+import dev.mainstay.statemachine.mvcc.Forks;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -62,7 +63,13 @@ public final class ControlFunctions {
             return id < FIRST_NORMAL ? Integer.MAX_VALUE : 0;
         }
         var view = call.env().session().current().transaction().snapshots().view();
-        return (int) (view.position().revision() + 1 - id);
+        long next = view.position().revision() + 1;
+        var forks = Forks.of(view);
+        var written = forks.withLowerBits((int) id, next);
+        return written.isEmpty()
+                ? (int) (next - id)
+                : Math.clamp(
+                        forks.count(next) - forks.count(written.getAsLong()), 0, Integer.MAX_VALUE);
     }
 
     private static Iterator<@Nullable Object> logFiles(CallSite call) {
