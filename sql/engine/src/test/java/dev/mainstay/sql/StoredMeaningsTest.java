@@ -2,6 +2,7 @@ package dev.mainstay.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -11,7 +12,7 @@ class StoredMeaningsTest {
 
     private static final String GENERIC =
             "create function f(anyelement) returns text immutable language sql as 'select"
-                + " ''any''';";
+                    + " ''any''';";
     private static final String EXACT =
             "create function f(int) returns text immutable return 'int';";
 
@@ -31,6 +32,32 @@ class StoredMeaningsTest {
             assertThat(client.ask(EXACT)).doesNotContain("!");
             assertThat(client.ask("insert into t default values returning kind, f(1)"))
                     .startsWith("any|int");
+        }
+    }
+
+    @Test
+    void aCastToText_appliesToNewConcatenationsAndQuotes_andNotToStoredOnes() {
+        var calls =
+                " as select s || '!' a, '!' || s b, quote_literal(s), quote_nullable(s) from t;";
+        var plain = "fine!|!fine|'fine'|'fine'";
+        var labeled = "Fine!|!Fine|'Fine'|'Fine'";
+        try (var client = server.connect()) {
+            client.ask(
+                    "create type mood as enum ('fine'); create table t as select 'fine'::mood s;"
+                            + "create function label(mood) returns text return 'Fine';"
+                            + ("create view older" + calls)
+                            + "create cast (mood as text) with function label(mood);"
+                            + ("create view newer" + calls));
+            for (var view : List.of("older", "newer")) {
+                var definition = "select replace(pg_get_viewdef('" + view + "'), chr(10), '')";
+                var dumped = client.ask(definition).lines().findFirst().orElseThrow();
+                client.ask("create view restored_" + view + " as " + dumped);
+            }
+
+            assertThat(client.ask("table older")).startsWith(plain);
+            assertThat(client.ask("table restored_older")).startsWith(plain);
+            assertThat(client.ask("table newer")).startsWith(labeled);
+            assertThat(client.ask("table restored_newer")).startsWith(labeled);
         }
     }
 

@@ -2,6 +2,7 @@ package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.kind.CastContext;
 import dev.mainstay.sql.kind.CastMethod;
+import dev.mainstay.sql.type.Oids;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.List;
@@ -17,6 +18,17 @@ public record UserCast(
 
     public static @Nullable UserCast find(CatalogView catalog, int source, int target) {
         return (UserCast) catalog.object(key(source, target));
+    }
+
+    /// Returns whether a function is defined by `argument::text`, and a user has created that cast
+    /// for an argument's type. The functions are those of `||`, `quote_literal` and
+    /// `quote_nullable`.
+    public static boolean isImpliedBy(CatalogView catalog, int function, int argumentType) {
+        return switch (function) {
+            case 1285, 1290, 2003, 2004 ->
+                    find(catalog, catalog.baseOid(argumentType), Oids.TEXT) != null;
+            default -> false;
+        };
     }
 
     public static Key key(int source, int target) {

@@ -32,7 +32,8 @@ final class CallText {
         name(out, procedure).add("(");
         var notation = call.notation();
         if (notation == null) {
-            arguments(out, arguments, call.isVariadic());
+            var shown = CastDetour.arguments(out.names, call.function(), arguments);
+            arguments(out, shown, call.isVariadic());
         } else {
             writtenArguments(out, call, notation, procedure.inputNames());
         }

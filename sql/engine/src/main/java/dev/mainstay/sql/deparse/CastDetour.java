@@ -50,6 +50,23 @@ final class CastDetour {
         return argument;
     }
 
+    /// Returns what to show as the arguments of a call. A call that is older than a cast which it
+    /// would imply today goes around that cast: `state || 'a'` is shown as `state::varchar || 'a'`.
+    @SuppressWarnings("ReferenceEquality") // Only DDL passes two states of the catalog.
+    static List<Expr> arguments(CurrentNames names, int function, List<Expr> arguments) {
+        var catalog = names.objects().catalog();
+        if (names.before() != catalog) {
+            return arguments;
+        }
+        return arguments.stream()
+                .map(argument ->
+                        UserCast.isImpliedBy(catalog, function, argument.type())
+                                ? new Expr.CoerceViaText(
+                                        argument, Oids.VARCHAR, -1, Expr.Form.EXPLICIT_CAST, 0)
+                                : argument)
+                .toList();
+    }
+
     /// Reports the conversions that a cast of an array applies to each element.
     static void eachConversion(Expr element, DefinitionChecks checks) {
         for (var cast = CastNode.of(element); cast != null; cast = CastNode.of(cast.argument())) {

@@ -22,7 +22,7 @@ final class OperatorText {
         if (call.kind() != OperatorForm.PLAIN) {
             checkBuiltIn(out, call);
         }
-        var arguments = call.arguments();
+        var arguments = CastDetour.arguments(out.names, call.function(), call.arguments());
         if (call.kind() == OperatorForm.NULLIF) {
             out.add("NULLIF(");
             out.expressions(arguments, true);

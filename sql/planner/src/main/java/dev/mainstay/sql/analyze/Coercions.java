@@ -1,6 +1,7 @@
 package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.analyze.CoercionPath.Context;
+import dev.mainstay.sql.catalog.UserCast;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -11,6 +12,7 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Expr.Form;
 import dev.mainstay.sql.type.Oids;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Adds the casts that convert an expression to a target type. PostgreSQL: `parse_coerce.c`.
@@ -71,6 +73,22 @@ final class Coercions {
         var result = toType(expression, target, typmod, mode);
         boolean hasTwoSteps = result.type() != source && result.typmod() != typmod;
         return toTypmod(hasTwoSteps ? hidden(result) : result, target, typmod, mode);
+    }
+
+    /// Returns a function's arguments with the user's casts to `text` that the function implies.
+    /// Stored SQL has those casts in its text, so a later cast does not change its meaning.
+    List<Expr> withImpliedCasts(int function, List<Expr> arguments) {
+        Predicate<Expr> needsCast =
+                argument -> UserCast.isImpliedBy(analysis.catalog, function, argument.type());
+        if (arguments.stream().noneMatch(needsCast) || analysis.isStoredText()) {
+            return arguments;
+        }
+        return arguments.stream()
+                .map(argument ->
+                        needsCast.test(argument)
+                                ? toType(argument, Oids.TEXT, -1, CoercionMode.explicit(0))
+                                : argument)
+                .toList();
     }
 
     /// Marks the first step of a cast as implicit, so that the whole cast is deparsed once, and a

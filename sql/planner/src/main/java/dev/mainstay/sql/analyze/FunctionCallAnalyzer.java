@@ -305,7 +305,7 @@ final class FunctionCallAnalyzer {
                 call.isVariadic(),
                 procedure.volatility() == Volatility.VOLATILE,
                 written.isSqlSyntax() ? Form.SQL_SYNTAX : Form.CALL,
-                call.arguments(),
+                scope.analysis.coercions.withImpliedCasts(procedure.oid(), call.arguments()),
                 call.notation(),
                 call.location());
     }

@@ -52,6 +52,11 @@ final class OperatorLookup {
                 left == null
                         ? List.of(convert(right, declared[0]))
                         : List.of(convert(left, declared[0]), convert(right, declared[1]));
+        var cast = analysis.coercions.withImpliedCasts(operator.function(), arguments);
+        if (!cast.equals(arguments)) {
+            var builtIn = List.of("pg_catalog", operator.name());
+            return call(kind, builtIn, cast.getFirst(), cast.getLast(), location);
+        }
         return new Expr.OperatorCall(
                 kind, operator.oid(), operator.function(), result, arguments, location);
     }
