@@ -66,6 +66,7 @@ class AdministratorsTest {
             host all postgres 127.0.0.1/32 trust
             host postgres shop 127.0.0.1/32 scram-sha-256
             hostssl all certified 127.0.0.1/32 cert
+            hostssl all +admins 127.0.0.1/32 cert
             """;
     private static final Logger AUDIT = (Logger) LoggerFactory.getLogger("mainstay.audit");
     private static final Queue<String> JOURNAL = new ConcurrentLinkedQueue<>();
@@ -276,6 +277,19 @@ class AdministratorsTest {
     }
 
     @Test
+    void aSuperuser_getsABackupOnlyAsTheRulesOfSqlAllow() throws Exception {
+        place.sql("CREATE ROLE boss SUPERUSER LOGIN PASSWORD 'p'");
+        var certified = connect(Tls.open(ours.client("boss")));
+        assertThat(call(certified, BACKUP)).isEqualTo(Code.PERMISSION_DENIED);
+
+        place.sql("CREATE ROLE seniors ROLE boss; CREATE ROLE admins ROLE seniors");
+
+        assertThat(call(certified, BACKUP)).isEqualTo(Code.OK);
+        assertThat(call(signOn(connect(app), "boss", "p"), BACKUP))
+                .isEqualTo(Code.PERMISSION_DENIED);
+    }
+
+    @Test
     void changesOfMembersBySql_areAuditedWithTheCallersName() throws Exception {
         place.sql("SELECT ha.add_member('127.0.0.1:2')");
         place.sql("SELECT ha.remove_member('127.0.0.1:2')");
@@ -304,7 +318,7 @@ class AdministratorsTest {
     @Test
     void theWidestRangeOfKeys_holdsNoSqlData() throws Exception {
         place.sql("CREATE TABLE secret AS SELECT 'hidden' AS word");
-        var keys = KVGrpc.newBlockingStub(connect(app));
+        var keys = KVGrpc.newBlockingStub(connect(Tls.open(ours.member("n2"))));
         var zero = ByteString.copyFrom(new byte[1]);
         var all = RangeRequest.newBuilder().setKey(zero).setRangeEnd(zero).build();
 

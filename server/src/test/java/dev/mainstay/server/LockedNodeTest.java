@@ -304,6 +304,17 @@ class LockedNodeTest {
             var open = plain(Map.of("listen.host", "0.0.0.0", "advertise.host", "db1.example"));
             assertThatThrownBy(() -> Node.start(open))
                     .hasMessageContaining("lets whoever reaches this node");
+            var behindProxy =
+                    plain(
+                            Map.of(
+                                    "advertise.host",
+                                    "db1.example",
+                                    "security.tls.certificate",
+                                    "tls/node.crt",
+                                    "security.tls.key",
+                                    "tls/node.key"));
+            assertThatThrownBy(() -> Node.start(behindProxy))
+                    .hasMessageContaining("advertise.host = db1.example lets whoever");
         } finally {
             node = Node.start(config);
         }

@@ -13,6 +13,7 @@ import dev.mainstay.client.proto.AuthUserAddRequest;
 import dev.mainstay.client.proto.AuthUserGrantRoleRequest;
 import dev.mainstay.client.proto.AuthenticateRequest;
 import dev.mainstay.client.proto.Permission;
+import dev.mainstay.client.proto.UserAddOptions;
 import dev.mainstay.server.kv.json.JsonPaths;
 import dev.mainstay.server.security.OperatorKey;
 import dev.mainstay.server.security.OwnAuthority;
@@ -81,6 +82,8 @@ class RouteRightsTest {
             foreign page          | console                                | console
             join token            | join                                   | join
             no account            | login console status metrics           | login console
+            dropped certificate   | login console status metrics           | login console
+            NOLOGIN certificate   | login console status metrics           | login console
             monitor's certificate | login console status metrics           | login console status metrics
             monitor's password    | login console status metrics           | login console status metrics
             app's password        | login console status                   | login console status keys
@@ -145,6 +148,13 @@ class RouteRightsTest {
         addCallers(ours, auth);
 
         check(CALLERS, 1);
+        // After `auth enable`, these two are users without a permission.
+        check(
+                """
+                SQL's certificate  | login console status metrics
+                etcd's certificate | login console status metrics keys
+                """,
+                1);
 
         var _ =
                 auth.userAdd(
@@ -186,9 +196,15 @@ class RouteRightsTest {
         try (var session = DriverManager.getConnection(configured.jdbcUrl() + "&password=" + key);
                 var statement = session.createStatement()) {
             statement.execute("ALTER ROLE postgres PASSWORD 'p'");
-            for (var name : List.of("app", "scraper", "keeper")) {
+            for (var name : List.of("app", "scraper", "keeper", "shop")) {
                 statement.execute("CREATE ROLE " + name + " LOGIN PASSWORD 'p'");
             }
+            for (var name : List.of("agent", "dropped", "locked")) {
+                var options = UserAddOptions.newBuilder().setNoPassword(true);
+                var user = AuthUserAddRequest.newBuilder().setName(name).setOptions(options);
+                var _ = auth.userAdd(user.build());
+            }
+            statement.execute("DROP ROLE dropped; ALTER ROLE locked NOLOGIN");
         }
         for (var role : List.of("monitor", "writer")) {
             var _ = auth.roleAdd(AuthRoleAddRequest.newBuilder().setName(role).build());
@@ -220,6 +236,10 @@ class RouteRightsTest {
         add("foreign page", null, FOREIGN_PAGE);
         add("no account", Tls.open(ours.client("prometheus")), Map.of());
         add("monitor's certificate", Tls.open(ours.client("scraper")), Map.of());
+        add("SQL's certificate", Tls.open(ours.client("shop")), Map.of());
+        add("etcd's certificate", Tls.open(ours.client("agent")), Map.of());
+        add("dropped certificate", Tls.open(ours.client("dropped")), Map.of());
+        add("NOLOGIN certificate", Tls.open(ours.client("locked")), Map.of());
         add("app's certificate", Tls.open(ours.client("app")), Map.of());
         add("root's certificate", Tls.open(ours.client("root")), Map.of());
         add("member", Tls.open(ours.member("n1")), Map.of());

@@ -36,7 +36,7 @@ class SdkApplicationsTest {
         node = ServerProcess.create(folder, 1).getFirst();
         node.start("--init", "--tls");
         node.write(1);
-        node.awaitSql("CREATE ROLE app LOGIN", "|42710.*");
+        node.awaitSql("CREATE ROLE app SUPERUSER LOGIN", "|42710.*");
         node.run("certificate", "app", "--out", folder.toString());
     }
 

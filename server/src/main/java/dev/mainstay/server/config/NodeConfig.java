@@ -43,7 +43,7 @@ public record NodeConfig(
     /// Returns whether any other machine could read and write all keys, without
     /// `security.insecure`.
     public boolean isOpenToAll() {
-        return !isLoopback(listen.host)
+        return isReachable()
                 && !security.isInsecure
                 && (security.certificate == null || security.clientCa == null);
     }
@@ -124,9 +124,11 @@ public record NodeConfig(
 
     /// Returns the message that tells an operator how to fix [#isOpenToAll].
     public String exposureMessage() {
-        return "listen.host = %s lets whoever reaches this node read and change everything: set"
-                        .formatted(listen.host)
-                + " security.tls.certificate, key and client_ca, or listen on 127.0.0.1, or say"
+        return (isLoopback(listen.host)
+                        ? "advertise.host = " + advertise.host
+                        : "listen.host = " + listen.host)
+                + " lets whoever reaches this node read and change everything: set"
+                + " security.tls.certificate, key and client_ca, or use 127.0.0.1, or say"
                 + " security.insecure = true";
     }
 

@@ -116,6 +116,7 @@ final class AccessGuard implements ServerInterceptor {
                     NEEDS_ACCOUNT,
                     NEEDS_MONITOR,
                     NEEDS_ADMINISTRATOR,
+                    REJECTED_BY_RULES,
                     NEEDS_JOIN_TOKEN,
                     ONLY_JOINING ->
                     Status.PERMISSION_DENIED.withDescription(
@@ -191,10 +192,10 @@ final class AccessGuard implements ServerInterceptor {
             if (wasOpen && request instanceof LeaseKeepAliveRequest && accountStore.now().isOn()) {
                 return null;
             }
-            if (!mayBlock && access.mayBlock(right)) {
+            var current = access.identify(credentials);
+            if (!mayBlock && access.mayBlock(current, right)) {
                 throw new WouldBlock();
             }
-            var current = access.identify(credentials);
             caller = current;
             var refusal = access.refusal(current, right);
             if (refusal != null) {

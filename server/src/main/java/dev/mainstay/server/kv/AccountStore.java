@@ -103,12 +103,23 @@ final class AccountStore {
         var role = known.joint.sql().get(name);
         var roles = user == null ? List.<String>of() : user.getRolesList();
         boolean hasPermissions = known.accounts.hasPermissions(name);
+        boolean isCertificateUser = user != null && user.getOptions().getNoPassword();
         if (role == null || !role.canLogin()) {
-            return user == null ? null : new Account(false, false, roles, hasPermissions);
+            return user == null
+                    ? null
+                    : new Account(false, false, roles, hasPermissions, isCertificateUser);
         }
         boolean hasSqlPassword =
                 user != null && user.getPassword().toStringUtf8().equals(role.secret());
-        return new Account(role.isSuperuser(), hasSqlPassword, roles, hasPermissions);
+        return new Account(
+                role.isSuperuser(), hasSqlPassword, roles, hasPermissions, isCertificateUser);
+    }
+
+    /// Returns whether a SQL role is a member of another. May wait for the disk.
+    boolean isMember(String name, String group) {
+        try (var view = gateway.store().openReadView()) {
+            return sql.isMember(view, name, group);
+        }
     }
 
     private CachedAccounts cached() {

@@ -193,7 +193,7 @@ record Accounts(
         return with(without(user, role));
     }
 
-    private static User without(User user, String role) {
+    static User without(User user, String role) {
         var left = user.getRolesList().stream().filter(granted -> !granted.equals(role)).toList();
         return user.toBuilder().clearRoles().addAllRoles(left).build();
     }

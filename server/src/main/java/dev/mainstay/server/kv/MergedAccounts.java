@@ -90,12 +90,26 @@ record MergedAccounts(Accounts stored, Map<String, SqlUser> sql) {
                 .forEach((name, user) -> {
                     var before = stored.users().get(name);
                     if (!user.equals(known.get(name))) {
-                        users.put(name, linked(name, user));
+                        users.put(name, linked(name, withGrantedRoles(name, user)));
                     } else if (before != null && joint(name, before) != null) {
                         users.put(name, before);
                     }
                 });
         return with(changed, users);
+    }
+
+    /// Removes the role root from a user who has it only as a superuser of SQL, and must lose it
+    /// together with that attribute.
+    private User withGrantedRoles(String name, User user) {
+        var role = sql.get(name);
+        var before = stored.users().get(name);
+        boolean isGranted =
+                before != null
+                        && joint(name, before) != null
+                        && before.getRolesList().contains(Accounts.ROOT);
+        return role == null || !role.isSuperuser() || isGranted
+                ? user
+                : Accounts.without(user, Accounts.ROOT);
     }
 
     private User linked(String name, User user) {

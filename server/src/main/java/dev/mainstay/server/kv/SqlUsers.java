@@ -19,6 +19,9 @@ public interface SqlUsers {
 
     Map<String, SqlUser> in(ReadView view);
 
+    /// Returns whether a role is the group itself, or a direct or indirect member of it.
+    boolean isMember(ReadView view, String name, String group);
+
     /// Creates a role that may log in, or sets the password of a role that has none. Blocks, as do
     /// the following methods.
     void create(String name, String secret) throws Refused;

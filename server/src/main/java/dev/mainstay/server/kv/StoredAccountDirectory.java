@@ -32,6 +32,11 @@ record StoredAccountDirectory(AccountStore store, PasswordChecks passwords)
     }
 
     @Override
+    public boolean isMember(String name, String group) {
+        return store.isMember(name, group);
+    }
+
+    @Override
     public @Nullable String userOf(String token) {
         try {
             return store.tokens().user(store.local(), token, System.currentTimeMillis());

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 ///   that the operator has written, which counts for SQL alone.
 /// - A browser gives the pages of other hosts no right that its user's address has.
 /// - No right includes a greater one: metrics do not open the keys, and neither the keys nor etcd's
-///   role `root` open SQL's data.
+///   role `root` open SQL's data. Nor does a login to SQL open the keys.
+/// - A superuser whom `pg_hba.conf` keeps from SQL gets SQL's data by no other port.
 public final class AccessControl {
 
     /// The name of the etcd role that may do everything with keys, and of the administrator's
@@ -138,8 +139,10 @@ public final class AccessControl {
     }
 
     /// Returns whether [#refusal] may wait for the name service, because it asks `pg_hba.conf`.
-    public boolean mayBlock(Right right) {
-        return right.isAudited() && node.hbaFile() != null && isOpen();
+    public boolean mayBlock(Caller caller, Right right) {
+        return right.isAudited()
+                && node.hbaFile() != null
+                && (isOpen() || caller instanceof Caller.User);
     }
 
     /// Returns why a caller does not have a right; null if it has the right.
@@ -209,6 +212,14 @@ public final class AccessControl {
                 && (account.hasPermissions() || !account.roles().equals(List.of(MONITOR)));
     }
 
+    /// Returns whether an administrator has meant an account for keys, and not only for SQL.
+    private boolean isMeantForKeys(String name) {
+        var account = accounts.find(name);
+        return account != null
+                && (account.isCertificateUser() || !account.roles().isEmpty())
+                && mayUseKeys(name);
+    }
+
     /// Decides before `auth enable`. As in etcd, a token that is not valid then does no harm.
     private @Nullable Refusal refusalWithoutAuth(Caller caller, Right right) {
         var credentials = caller.credentials();
@@ -216,7 +227,7 @@ public final class AccessControl {
             return null;
         }
         if (credentials.chain() != null
-                && (right != Right.KEYS || mayUseKeys(credentials.certificateName()))) {
+                && (right != Right.KEYS || isMeantForKeys(credentials.certificateName()))) {
             return null;
         }
         if (isAdministrator(caller)
@@ -233,7 +244,9 @@ public final class AccessControl {
 
     private @Nullable Refusal administratorRefusal(Caller caller, Right right) {
         if (isAdministrator(caller)) {
-            return null;
+            return right == Right.MANAGE_KEYS || passesSqlRules(caller)
+                    ? null
+                    : Refusal.REJECTED_BY_RULES;
         }
         if (caller instanceof Caller.Unproven) {
             return Refusal.INVALID_LOGIN;
@@ -275,6 +288,28 @@ public final class AccessControl {
                         : account != null && isSuperuser && account.hasSqlPassword();
             }
         };
+    }
+
+    /// Returns false for a superuser whom `pg_hba.conf` refuses, or asks for more proof. The other
+    /// administrators are no roles of SQL.
+    private boolean passesSqlRules(Caller administrator) {
+        var credentials = administrator.credentials();
+        var from = credentials.address();
+        if (!(administrator instanceof Caller.User(_, var name, var isCertified))
+                || (isCertified && name.equals(ROOT))
+                || from == null) {
+            return true;
+        }
+        var rule = sqlRule(sqlClient(name, from, credentials));
+        if (rule == null || rule.method().equals("reject")) {
+            return false;
+        }
+        boolean lacksPassword = isCertified && !List.of("trust", "cert").contains(rule.method());
+        return rule.certificate() == HbaRule.Certificate.NONE
+                || (credentials.chain() != null
+                        && !lacksPassword
+                        && (rule.certificate() != HbaRule.Certificate.OWN_NAME
+                                || name.equals(credentials.certificateName())));
     }
 
     private boolean hasRole(Caller caller, String role) {
@@ -331,20 +366,17 @@ public final class AccessControl {
         }
         return node.hbaFile() == null
                 || accounts.superusers().stream()
-                        .anyMatch(user -> isTrusted(user, from, credentials));
+                        .anyMatch(
+                                user -> needsNoProof(sqlRule(sqlClient(user, from, credentials))));
     }
 
-    private boolean isTrusted(String user, InetAddress from, Credentials credentials) {
-        // Memberships in roles are not known here, so the answer must not depend on them.
-        for (boolean hasRoles : new boolean[] {true, false}) {
-            var client =
-                    new HbaRule.Client(
-                            from, credentials.isEncrypted(), user, "postgres", _ -> hasRoles);
-            if (!needsNoProof(sqlRule(client))) {
-                return false;
-            }
-        }
-        return true;
+    private HbaRule.Client sqlClient(String user, InetAddress from, Credentials credentials) {
+        return new HbaRule.Client(
+                from,
+                credentials.isEncrypted(),
+                user,
+                "postgres",
+                group -> accounts.isMember(user, group));
     }
 
     /// Returns the rules of SQL without a `pg_hba.conf`.

@@ -4,7 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// What [AccessControl] must know of the cluster's accounts, as of this node's applied state. Any
-/// thread; only [#isPassword] blocks.
+/// thread; only [#isPassword] and [#isMember] block.
 public interface AccountDirectory {
 
     /// The directory of a cluster without accounts.
@@ -31,6 +31,11 @@ public interface AccountDirectory {
                 }
 
                 @Override
+                public boolean isMember(String name, String group) {
+                    return false;
+                }
+
+                @Override
                 public @Nullable String userOf(String token) {
                     return null;
                 }
@@ -47,11 +52,13 @@ public interface AccountDirectory {
     /// @param hasSqlPassword whether the etcd API checks the SQL role's password, and no other
     /// @param roles the account's roles in the etcd API
     /// @param hasPermissions whether one of these roles has a permission for a key
+    /// @param isCertificateUser whether `etcdctl user add --no-password` has added the account
     record Account(
             boolean isSuperuser,
             boolean hasSqlPassword,
             List<String> roles,
-            boolean hasPermissions) {}
+            boolean hasPermissions,
+            boolean isCertificateUser) {}
 
     /// Returns whether `auth enable` is in force. Cheap.
     boolean isAuthEnabled();
@@ -62,6 +69,9 @@ public interface AccountDirectory {
     List<String> superusers();
 
     @Nullable Account find(String name);
+
+    /// Returns whether a SQL role is the group itself, or a direct or indirect member of it.
+    boolean isMember(String name, String group);
 
     /// Returns null if the token is not valid.
     @Nullable String userOf(String token);

@@ -9,8 +9,8 @@ public enum Refusal {
                     + " SSH tunnel. The gRPC port has /metrics by https"),
     NEEDS_CERTIFICATE("this needs a client certificate, or --config on the node"),
     NEEDS_ACCOUNT(
-            "keys need a certificate that names a role which may log in, and is not only a"
-                    + " monitor"),
+            "keys need the certificate of an etcd user: run etcdctl user add NAME --no-password, or"
+                    + " etcdctl user grant-role with another role than monitor"),
     NEEDS_USER("user name is empty"),
     INVALID_LOGIN("wrong password, or invalid auth token"),
     NEEDS_MONITOR("for users with the role root or monitor"),
@@ -19,6 +19,7 @@ public enum Refusal {
     NEEDS_ADMINISTRATOR(
             "this needs an administrator, such as a superuser of SQL (--user) or a certificate for"
                     + " root"),
+    REJECTED_BY_RULES("pg_hba.conf does not let this superuser log in to the database postgres"),
     NEEDS_JOIN_TOKEN("this needs a token from mainstay token"),
     ONLY_JOINING("a token is for joining only"),
     NOT_A_MEMBER("only for members with a certificate, by security.tls.member_ca or member_hosts");

@@ -44,6 +44,11 @@ public final class SqlAccounts implements SqlUsers {
         return users;
     }
 
+    @Override
+    public boolean isMember(ReadView view, String name, String group) {
+        return StoredRoles.isMember(view, name, group);
+    }
+
     private static SqlUser user(Role role) {
         var until = role.validUntil();
         var secret = role.password();

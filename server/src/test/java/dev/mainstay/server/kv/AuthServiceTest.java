@@ -443,6 +443,21 @@ class AuthServiceTest {
                 .startsWith("9 etcdserver: this is a superuser of SQL");
     }
 
+    @Test
+    void aFormerSuperuser_isNoLongerRoot_althoughItsRolesWereChanged() {
+        enable();
+        var secret = ScramSecret.of("p").text();
+        etcd.sql.put("boss", secret, true);
+        var boss = as(token("boss", "p"), etcd.auth());
+        var _ = boss.roleAdd(AuthRoleAddRequest.newBuilder().setName("readers").build());
+        grant(boss, "boss", "readers");
+        assertThat(listUsers(token("boss", "p"))).isEqualTo("no error");
+
+        etcd.sql.put("boss", secret, false);
+
+        assertThat(listUsers(token("boss", "p"))).isEqualTo(DENIED);
+    }
+
     private static AuthUserChangePasswordRequest password(String name, String password) {
         return AuthUserChangePasswordRequest.newBuilder()
                 .setName(name)

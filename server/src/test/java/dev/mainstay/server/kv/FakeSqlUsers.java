@@ -42,6 +42,11 @@ final class FakeSqlUsers implements SqlUsers {
     }
 
     @Override
+    public boolean isMember(ReadView view, String name, String group) {
+        return name.equals(group);
+    }
+
+    @Override
     public void create(String name, String secret) throws Refused {
         if (roles.containsKey(name)) {
             throw new Refused(roles.get(name).isSuperuser() ? Reason.IS_SUPERUSER : Reason.EXISTS);

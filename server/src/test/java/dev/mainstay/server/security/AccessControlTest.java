@@ -1,6 +1,7 @@
 package dev.mainstay.server.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import dev.mainstay.server.security.Credentials.Source;
 import dev.mainstay.server.security.hba.HbaFile;
@@ -39,7 +40,12 @@ class AccessControlTest {
 
         @Override
         public Account find(String name) {
-            return new Account(name.equals("postgres"), true, List.of("root"), false);
+            return new Account(name.equals("postgres"), true, List.of("root"), false, false);
+        }
+
+        @Override
+        public boolean isMember(String name, String group) {
+            return group.equals("admins");
         }
 
         @Override
@@ -117,6 +123,25 @@ class AccessControlTest {
                 .contains("MANAGE_KEYS")
                 .doesNotContain("ADMINISTER");
         assertThat(rights(access(asking, true), NEAR, false, "postgres")).contains("ADMINISTER");
+    }
+
+    @Test
+    void aSuperusersPassword_opensSqlsData_onlyWhereTheRulesOfSqlTakeIt() throws IOException {
+        var tls = Tls.open(new OwnAuthority(folder).first());
+        Map.of(
+                        "host all +admins all scram-sha-256", true,
+                        "host all +others all scram-sha-256", false,
+                        "host all postgres 127.0.0.1/32 scram-sha-256", false,
+                        "host all postgres all reject", false,
+                        "hostssl all all all cert", false,
+                        "hostssl all all all scram-sha-256 clientcert=verify-ca", false)
+                .forEach((rule, isAdmitted) -> {
+                    var file = assertDoesNotThrow(() -> rules(rule));
+                    var node = new Authenticators("db1", true, tls, true, null, file);
+                    assertThat(rights(access(node, true), FAR, true, "postgres"))
+                            .as(rule)
+                            .endsWith(isAdmitted ? "ADMINISTER" : "MANAGE_KEYS");
+                });
     }
 
     @Test

@@ -3,7 +3,10 @@ package dev.mainstay.sql.catalog;
 import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.ReadView;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 
 /// Reads the roles from a view of the store, for callers without a transaction.
@@ -22,22 +25,44 @@ public final class StoredRoles {
 
     public static Map<String, Role> in(ReadView view) {
         var roles = new HashMap<Integer, Role>();
-        for (var object : BuiltInObjects.all().values()) {
-            if (object instanceof Role role) {
-                roles.put(role.oid(), role);
-            }
-        }
-        var from = CatalogKeys.object(CatalogPrefix.ROLE).bytes();
-        var to = CatalogKeys.object((byte) (CatalogPrefix.ROLE + 1)).bytes();
-        try (var rows = view.records(from, to, false)) {
-            while (rows.next()) {
-                if (CatalogCodec.decode(rows.key(), rows.value(), VALUE_AT) instanceof Role role) {
-                    roles.put(role.oid(), role);
-                }
-            }
-        }
+        objects(view, CatalogPrefix.ROLE, Role.class).forEach(role -> roles.put(role.oid(), role));
         var byName = new HashMap<String, Role>();
         roles.values().forEach(role -> byName.put(role.name(), role));
         return byName;
+    }
+
+    /// Returns whether a role is the group itself, or a direct or indirect member of it.
+    public static boolean isMember(ReadView view, String name, String group) {
+        var roles = in(view);
+        var member = roles.get(name);
+        var wanted = roles.get(group);
+        if (member == null || wanted == null) {
+            return false;
+        }
+        var memberships = objects(view, CatalogPrefix.ROLE_MEMBERSHIP, RoleMembership.class);
+        var reached = new HashSet<>(List.of(member.oid()));
+        int known;
+        do {
+            known = reached.size();
+            for (var membership : memberships) {
+                if (reached.contains(membership.member())) {
+                    reached.add(membership.role());
+                }
+            }
+        } while (reached.size() > known);
+        return reached.contains(wanted.oid());
+    }
+
+    /// Returns the built-in objects of a kind, and after them the stored ones.
+    private static <T> List<T> objects(ReadView view, byte prefix, Class<T> kind) {
+        var all = new ArrayList<Object>(BuiltInObjects.all().values());
+        var from = CatalogKeys.object(prefix).bytes();
+        var to = CatalogKeys.object((byte) (prefix + 1)).bytes();
+        try (var rows = view.records(from, to, false)) {
+            while (rows.next()) {
+                all.add(CatalogCodec.decode(rows.key(), rows.value(), VALUE_AT));
+            }
+        }
+        return all.stream().filter(kind::isInstance).map(kind::cast).toList();
     }
 }
