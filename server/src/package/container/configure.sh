@@ -69,11 +69,18 @@ finish_start() {
   done
 }
 
-# Warns that the parameter $1 did not take the value $2, for the reason $3, unless it has that value anyway.
+# Reports that the parameter $1 did not take the value $2, for the reason $3, unless it has that value anyway.
+# Only the node can find that an archive's directory is unusable, and it must not serve without the archive.
 report_refusal() {
   local value
   value=$(sql --no-align --tuples-only --command "SHOW $1" 2>/dev/null) || true
-  [ "$value" = "$2" ] && [[ $3 != *'has no effect'* ]] || say "warning: -c $1 is not applied${value:+, and stays $value}: $3"
+  [ "$value" != "$2" ] || [[ $3 == *'has no effect'* ]] || return 0
+  if [[ $3 =~ ERROR:\ \ 58P01 ]]; then
+    say "-c $1 is refused, so the node stops: $3"
+    kill $$
+    exit 1
+  fi
+  say "warning: -c $1 is not applied${value:+, and stays $value}: $3"
 }
 
 set_parameter() {

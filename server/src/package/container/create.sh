@@ -48,20 +48,39 @@ restore() {
   interruptibly "$mainstay" restore --archive "$archive" --config "$1" --tls ${MAINSTAY_RESTORE_OPTIONS:-}
 }
 
+# Sets locale, collate and ctype. Fails for an option that would change a result or a protection.
+read_initdb_options() {
+  local option
+  # This removes quotes, and joins each option with its value.
+  for option in $(sed -E "s/[\"']//g; s/([^ ]) +([^ -])/\1=\2/g" <<<"${POSTGRES_INITDB_ARGS:-}"); do
+    case ${option,,} in
+      --locale=*) locale=${option#*=} ;;
+      --lc-collate=*) collate=${option#*=} ;;
+      --lc-ctype=*) ctype=${option#*=} ;;
+      --no-locale) locale=C ;;
+      # These hold anyway, or change only PostgreSQL's files and messages.
+      -e*utf*8 | --encoding=utf*8 | -k | --data-checksums | --no-data-checksums | --locale-provider=libc) ;;
+      --auth-local=* | --no-sync | --no-instructions | --waldir=* | --wal-segsize=* | --lc-messages=*) ;;
+      *)
+        [[ $option =~ ^(-A=?|--auth=|--auth-host=)(scram-sha-256|md5|trust)$ ]] ||
+          fail "POSTGRES_INITDB_ARGS: Mainstay would not obey $option. See docs/containers.md"
+        ;;
+    esac
+  done
+  [[ $POSTGRES_DB != postgres || ${collate:-${locale:-C}} =~ ^(C|POSIX|C\.(UTF-8|utf8))$ ]] ||
+    fail "the database postgres sorts text by code points: for the locale ${collate:-$locale}, set another POSTGRES_DB"
+  # initdb derives these two from the locale. With our defaults, 01.02.2027 would be in January.
+  for option in datestyle default_text_search_config; do
+    [[ ${locale:-C} =~ ^(C|POSIX|en_US)(\.|$) || " ${parameters[*]}" == *" $option="* ]] ||
+      fail "--locale=$locale sets only the collation here: add -c $option=VALUE"
+  done
+}
+
 initialize() {
   [ -n "${POSTGRES_PASSWORD:-}" ] || [ "${POSTGRES_HOST_AUTH_METHOD:-}" = trust ] ||
     fail "there is no data in $volume, and a new cluster needs POSTGRES_PASSWORD or POSTGRES_HOST_AUTH_METHOD=trust"
-  local option locale=en_US.UTF-8
-  # This removes quotes, and joins each option with its value.
-  for option in $(sed -E "s/[\"']//g; s/([^ ]) +([^ -])/\1=\2/g" <<<"${POSTGRES_INITDB_ARGS:-}") ${POSTGRES_INITDB_WALDIR:+--waldir}; do
-    case ${option,,} in
-      --locale=* | --lc-collate=*) locale=${option#*=} ;;
-      # These hold anyway.
-      -e*utf*8 | --encoding=utf*8 | -k | --data-checksums) ;;
-      --no-locale) locale=C ;;
-      *) say "warning: initdb's option $option has no effect" ;;
-    esac
-  done
+  local locale='' collate='' ctype=''
+  read_initdb_options
   say "creates a new, empty cluster, because no node has data"
   "$mainstay" server --config "$1" --init --tls &
   local node=$!
@@ -69,8 +88,8 @@ initialize() {
     kill -0 $node 2>/dev/null || fail "the node did not start"
     sleep 0.3
   done
-  create_superuser_and_database "$locale"
-  check_parameters
+  create_superuser_and_database
+  apply_parameters
   rm -f /tmp/scripts-done
   interruptibly run_scripts
   [ -e /tmp/scripts-done ] || fail "a script has called exit, which ends all scripts unless its file is executable"
@@ -80,13 +99,13 @@ initialize() {
   say "the cluster is initialized"
 }
 
-# Fails for a value of `postgres -c` that the node refuses, before an application relies on it.
-check_parameters() {
-  local parameter said
+# Applies `postgres -c` before the scripts, whose results may depend on it. The archive and the
+# replicas that a commit waits for come with the cluster's real start.
+apply_parameters() {
+  local parameter
   for parameter in "${parameters[@]}"; do
-    said=$(sql --quiet --set VERBOSITY=verbose --set "name=${parameter%%=*}" --set "value=${parameter#*=}" \
-      <<<"SELECT set_config(:'name', :'value', false)" 2>&1) ||
-      [[ ! $said =~ ERROR:\ \ (22023|0A000) ]] || fail "-c ${parameter%%=*} is refused: $said"
+    [[ $parameter =~ ^(ha\.archive|(ha\.min_)?synchronous_) ]] ||
+      set_parameter "${parameter%%=*}" "${parameter#*=}" || fail "-c ${parameter%%=*} is refused"
   done
 }
 
@@ -100,9 +119,10 @@ create_superuser_and_database() {
   [ -z "${POSTGRES_PASSWORD:-}" ] ||
     sql --quiet <<<$'\\getenv password POSTGRES_PASSWORD\nALTER ROLE CURRENT_USER PASSWORD :\'password\''
   if [ "$POSTGRES_DB" != postgres ]; then
-    sql --quiet --set "name=$POSTGRES_DB" --set "locale=$1" <<<"CREATE DATABASE :\"name\" TEMPLATE template0 LOCALE :'locale'"
-  elif [ "$1" != C ]; then
-    say "warning: the database postgres sorts text by code points. Any other POSTGRES_DB gets the locale $1"
+    sql --quiet --set "name=$POSTGRES_DB" --set "collate=${collate:-${locale:-en_US.UTF-8}}" --set "ctype=${ctype:-${locale:-en_US.UTF-8}}" \
+      <<<"CREATE DATABASE :\"name\" TEMPLATE template0 LC_COLLATE :'collate' LC_CTYPE :'ctype'"
+  elif [ -z "$collate$locale" ]; then
+    say "warning: the database postgres sorts text by code points. Any other POSTGRES_DB gets the locale en_US.UTF-8"
   fi
   # An application that knows one host name may reach any node.
   [ ${#peers[@]} -eq 0 ] || sql --quiet --command 'ALTER SYSTEM SET ha.route = leader'

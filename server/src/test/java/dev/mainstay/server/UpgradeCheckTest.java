@@ -86,8 +86,8 @@ class UpgradeCheckTest {
         assertThat(items(run(0, "--from", "0.1", "--all")))
                 .as(
                         "every condition has a case: the script's, two settings, the empty index,"
-                                + " and six of 0.5")
-                .hasSize(items(unaffected).size() + cases.size() + 9);
+                                + " and seven of 0.5")
+                .hasSize(items(unaffected).size() + cases.size() + 10);
     }
 
     /// Only 0.3 can create such an index, so the query reads a substitute for the catalog.
@@ -108,6 +108,7 @@ class UpgradeCheckTest {
         "Give each client of the gRPC port, on, the cluster has TLS",
         "If one authority, on, /etc/ca.crt",
         "Set security.insecure, off, 0.0.0.0",
+        "remove each -c parameter, on, the node runs in a container",
         "Check these rules, off, line 1",
         "Remove ha.idempotency_key, off, a database"
     })
@@ -120,6 +121,7 @@ class UpgradeCheckTest {
                         .group(1)
                         .replace("current_setting('ssl')", "'" + ssl + "'")
                         .replace("current_setting('listen_addresses')", "'0.0.0.0'")
+                        .replace("current_setting('config_file')", "'/tmp/node.conf'")
                         .replace("current_setting('ssl_ca_file')", "'/etc/ca.crt'");
         var catalog =
                 """

@@ -1,6 +1,7 @@
 package dev.mainstay.server.cli;
 
 import dev.mainstay.server.cli.local.ClusterCommand;
+import dev.mainstay.server.cli.start.CheckParametersCommand;
 import dev.mainstay.server.cli.start.DiscoverCommand;
 import dev.mainstay.server.cli.start.NoNodes;
 import dev.mainstay.server.cli.start.NodeStarter;
@@ -85,6 +86,7 @@ public final class Cli {
                         .addSubcommand(new SettingsCommand())
                         .addSubcommand(new DiscoverCommand())
                         .addSubcommand(new ReadTextCommand())
+                        .addSubcommand(new CheckParametersCommand())
                         .addSubcommand(new WarmupCommand(starter));
         commands.getCommandSpec()
                 .version(

@@ -3,7 +3,8 @@
 /// - The node's code, as commands see it: [NodeStarter], [BootstrapOptions], [StartRefused],
 ///   [NoNodes].
 /// - Every start: [DirectoryLock], [PortCheck], [OwnCertificates]; [SettingsCommand] lists the
-///   settings, and [ReadTextCommand] reads a secret for the container image.
+///   settings. For the container image, [ReadTextCommand] reads a secret, and
+///   [CheckParametersCommand] judges `postgres -c`.
 /// - The first start: [JoinFiles], [PeerJoin], [DiscoverCommand], [StandbySource].
 /// - The first start after a lost majority: [RecoverCommand].
 @NullMarked
