@@ -46,7 +46,7 @@ class StoppedClusterTest {
         var late = nodes.get(1);
         try (var _ = nodes.getFirst().run();
                 var _ = behind.run()) {
-            behind.awaitSql(KEYS + "kv", "flushed,logged,missed");
+            behind.awaitSql(KEYS + "ha.kv", "flushed,logged,missed");
             behind.awaitSql("create table if not exists t (key text primary key)", "");
             behind.awaitSql("insert into t values ('new') on conflict do nothing", "");
             var formats =
