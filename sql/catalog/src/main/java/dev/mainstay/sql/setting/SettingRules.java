@@ -1,5 +1,6 @@
 package dev.mainstay.sql.setting;
 
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
@@ -83,10 +84,17 @@ public final class SettingRules {
         if (setting == null || !setting.isSetByAlterSystem() || !key.equals(SettingList.key(key))) {
             return null;
         }
+        // A cancel request is no verdict on the value, and the commit of the caller may be over.
+        var handler = Interrupts.setHandler(null);
         try {
             return SettingChecks.check(setting, key, value, setting.initial());
         } catch (SqlException e) {
+            if (e.isOfSessionOrNode()) {
+                throw e;
+            }
             return null;
+        } finally {
+            var _ = Interrupts.setHandler(handler);
         }
     }
 
