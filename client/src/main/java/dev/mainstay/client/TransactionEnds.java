@@ -16,7 +16,7 @@ final class TransactionEnds {
     private static final Pattern END =
             Pattern.compile(
                     "(commit|end|abort|rollback(?!( work| transaction)? to\\b)|prepare"
-                        + " transaction(?! as\\b| \\())\\b.*");
+                            + " transaction(?! as\\b| \\())\\b.*");
 
     /// The most tokens that [#END] needs.
     private static final int TOKENS_MAX = 3;

@@ -57,7 +57,7 @@ final class MoveInCommand implements Callable<Integer> {
             paramLabel = "FILE",
             description =
                     "Move into the node with this node.conf, without a password. You must be able"
-                        + " to read its data directory.")
+                            + " to read its data directory.")
     private @Nullable Path config;
 
     @Option(names = "--check", description = "Only report what cannot be moved.")

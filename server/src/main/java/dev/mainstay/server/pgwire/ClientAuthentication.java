@@ -91,7 +91,7 @@ final class ClientAuthentication implements LoginRules.PasswordProof {
             throw LoginRules.refused("no role has a password yet")
                     .withHint(
                             "Run mainstay psql --config FILE on a node, and there ALTER ROLE ..."
-                                + " PASSWORD.");
+                                    + " PASSWORD.");
         }
         return false;
     }

@@ -115,7 +115,7 @@ public final class RaftTls implements PeerEncryption {
             if (chain != null && !tls.isMember(chain)) {
                 throw new IOException(
                         "it shows a client's certificate, or that of a member that is not known"
-                            + " yet");
+                                + " yet");
             }
             return line(accepted, secure);
         }

@@ -403,7 +403,7 @@ class AsOfTest {
     void theChangesOfADroppedTable_needItsLastGrants() {
         run(
                 "create role app; create role gone; create table d (a int); grant select, history"
-                    + " on d to gone");
+                        + " on d to gone");
         var changes =
                 "select new_values from ha.changes('%s') where operation = 'INSERT'"
                         .formatted(ask("select ha.snapshot_lsn()"));

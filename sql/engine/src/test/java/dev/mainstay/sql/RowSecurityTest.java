@@ -205,7 +205,7 @@ class RowSecurityTest {
         assertThat(
                         ask(
                                 "merge into pins using (values (12)) v on n > column1 when matched"
-                                    + " then delete"))
+                                        + " then delete"))
                 .isEqualTo("MERGE 0");
         assertThat(ask("delete from pins where n > 0")).isEqualTo("DELETE 1");
     }

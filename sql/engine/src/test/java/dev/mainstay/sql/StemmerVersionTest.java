@@ -22,13 +22,13 @@ class StemmerVersionTest {
 
     private static final String PREAMBLE_OF_15 =
             "set client_encoding = utf8; set standard_conforming_strings = on; set xmloption ="
-                + " content;";
+                    + " content;";
 
     private static final String PREAMBLE_OF_18 = "set transaction_timeout = 0;" + PREAMBLE_OF_15;
 
     private static final String FUNCTION =
             "create function stems(text) returns tsvector immutable return to_tsvector('english',"
-                + " $1);";
+                    + " $1);";
 
     private TextClient client = new TextClient();
     private final MemoryReplica replica = new MemoryReplica();
@@ -129,13 +129,13 @@ class StemmerVersionTest {
             strings = {
                 "create table t (v tsvector); copy t from stdin",
                 "create domain words tsvector; create table t (v words[]); insert into t values"
-                    + " ('{add}')",
+                        + " ('{add}')",
                 "create table t (s text, q tsquery generated always as (to_tsquery('english', s))"
-                    + " stored); insert into t values ('added')",
+                        + " stored); insert into t values ('added')",
                 "create table t (s text); copy t from stdin; create index on t using gin"
-                    + " (stems(s))",
+                        + " (stems(s))",
                 "create materialized view t as select stems('added') with no data; refresh"
-                    + " materialized view t"
+                        + " materialized view t"
             })
     void aDumpWithStems_isRestored_onlyUnderStemmersThatAreKnownToFit(String script) {
         run(FUNCTION);

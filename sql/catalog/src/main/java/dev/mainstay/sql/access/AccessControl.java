@@ -224,7 +224,7 @@ public final class AccessControl {
         return denied(kind(relation), relation.name())
                 .withDetail(
                         "Reading the past or the changes of a relation needs the privilege"
-                            + " HISTORY.")
+                                + " HISTORY.")
                 .withHint("The owner can GRANT HISTORY, which GRANT ALL does not include.");
     }
 

@@ -1,6 +1,5 @@
 package dev.mainstay.sql.service;
 
-
 /// The roles under which a session runs: the session user, and the role whose privileges apply.
 public interface UserIdentity {
 

@@ -94,7 +94,7 @@ public final class StemmerChoice {
                                         .formatted(PgDatabase.STEMMER_VERSION, table.name()))
                         .withHint(
                                 "Drop the indexes, generated columns and constraints that call text"
-                                    + " search functions, and create them again afterwards.");
+                                        + " search functions, and create them again afterwards.");
             }
         }
     }

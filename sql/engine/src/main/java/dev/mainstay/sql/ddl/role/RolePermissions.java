@@ -77,7 +77,7 @@ public final class RolePermissions {
             throw SqlErrors.denied(message)
                     .withDetail(
                             "That needs the ADMIN option on the role, because it has rights that"
-                                + " only an administrator gives.");
+                                    + " only an administrator gives.");
         }
     }
 
