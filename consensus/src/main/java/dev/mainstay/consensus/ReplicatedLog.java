@@ -169,7 +169,8 @@ public interface ReplicatedLog extends AutoCloseable {
     }
 
     /// Transfers leadership to `target`, or to the most advanced voter if `target` is null. Works
-    /// only on the leader. Blocks, and throws with the reason on failure.
+    /// only on the leader. Blocks, and throws with the reason on failure. A transfer that has
+    /// failed has no effect later.
     void transferLeadership(@Nullable MemberId target, Duration timeout)
             throws LogOperationException, InterruptedException;
 

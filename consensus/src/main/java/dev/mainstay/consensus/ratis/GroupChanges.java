@@ -32,6 +32,9 @@ final class GroupChanges {
     /// A named successor may need this long to apply the entries that it has.
     private static final long BACKLOG_MILLIS_MAX = 1_000;
 
+    /// An offer that is made just before the caller's timeout still gets this long.
+    private static final Duration OFFER_MIN = Duration.ofSeconds(1);
+
     /// No preparation for a transfer.
     static final Supplier<Runnable> AT_ONCE = () -> () -> {};
 
@@ -89,6 +92,7 @@ final class GroupChanges {
             Supplier<Runnable> preparation)
             throws LogOperationException, InterruptedException {
         requireLeader(server);
+        var end = Deadline.in(timeout);
         var to = target == null ? bestSuccessor(server, timeout) : RatisTypes.peerId(target);
         if (to.equals(server.peerId)) {
             return;
@@ -96,20 +100,27 @@ final class GroupChanges {
         if (server.voters().stream().noneMatch(voter -> voter.getId().equals(to))) {
             throw new LogOperationException(Kind.NO_SUCH_MEMBER, to + " is no voter of the group");
         }
-        if (!awaitAnswer(List.of(to), timeout)) {
+        // The offer needs a new connection, and a frozen member would find the offer when it wakes.
+        if (!Deadline.in(shorter(offerTimeout, timeout))
+                .await(POLL_INTERVAL, () -> isAnswering(to) && server.canConnectTo(to))) {
             throw new LogOperationException(Kind.FAILED, to + " does not answer");
         }
         if (MemberLists.isAnyPreferred(server.voters())) {
             resetPriorities(server, timeout);
         }
         // The successor stores the last entries and its term before it asks for votes.
-        var limit = shorter(offerTimeout.plusMillis(4 * followers.syncMillis()), timeout);
+        var limit = offerTimeout.plusMillis(4 * followers.syncMillis());
         if (target != null) {
-            awaitCaughtUp(server, target, limit, Deadline.in(timeout));
+            awaitCaughtUp(server, target, limit, end);
         }
         var resumption = preparation.get();
         try {
-            offer(server, to, limit);
+            synchronized (offering) {
+                if (end.hasPassed()) {
+                    throw new LogOperationException(Kind.TIMED_OUT, "no time is left for " + to);
+                }
+                offer(server, to, shorter(limit, end.later(Deadline.in(OFFER_MIN)).remaining()));
+            }
         } finally {
             resumption.run();
         }
@@ -173,21 +184,43 @@ final class GroupChanges {
 
     private void offer(RatisServer server, RaftPeerId to, Duration timeout)
             throws LogOperationException, InterruptedException {
-        synchronized (offering) {
-            var halfTime = Deadline.in(timeout.dividedBy(2));
-            try {
-                ask(server, to, timeout);
-            } catch (LogOperationException e) {
-                boolean isEarly = !halfTime.hasPassed();
-                boolean wasOffered = String.valueOf(e.getMessage()).contains(OFFER_FAILED);
-                if (isEarly && wasOffered && server.division().getInfo().isLeader()) {
-                    // The request could not be sent. Ratis never cancels such a transfer, and would
-                    // keep refusing writes.
-                    stepDown(server);
-                }
+        long term = server.term();
+        long last = server.lastIndex();
+        var halfTime = Deadline.in(timeout.dividedBy(2));
+        try {
+            ask(server, to, timeout);
+        } catch (LogOperationException e) {
+            // Ratis sends the offer once the successor has the whole log. If Ratis fails early, it
+            // never cancels the transfer, and would keep refusing writes.
+            boolean isOpen =
+                    halfTime.hasPassed()
+                            ? followers.matchIndex(RatisTypes.memberId(to)).value() >= last
+                            : String.valueOf(e.getMessage()).contains(OFFER_FAILED);
+            if (isOpen) {
+                withdrawOffer(server, term);
+            }
+            if (!RatisTypes.memberId(to).equals(server.leaderId())) {
                 throw e;
             }
         }
+    }
+
+    /// Ends the term in which an offer was made, and waits briefly for the next leader.
+    ///
+    /// An offer lets its receiver campaign for the next term without a pre-vote, however late the
+    /// offer arrives or the receiver's disk stores that term. No message can take an offer back.
+    /// But once another member has won that term, the offer deposes nobody.
+    private void withdrawOffer(RatisServer server, long term)
+            throws LogOperationException, InterruptedException {
+        if (server.term() == term && server.division().getInfo().isLeader()) {
+            stepDown(server);
+            server.campaignAgain(term);
+        }
+        var _ =
+                Deadline.in(offerTimeout)
+                        .await(
+                                POLL_INTERVAL,
+                                () -> server.term() > term && server.leaderId() != null);
     }
 
     private static void ask(RatisServer server, @Nullable RaftPeerId to, Duration timeout)
@@ -203,7 +236,8 @@ final class GroupChanges {
                                                 AdminRequests.nextCall(),
                                                 to,
                                                 timeout.toMillis())),
-                timeout);
+                // Ratis may still send an offer until it has noticed the timeout itself.
+                timeout.plus(OFFER_MIN));
     }
 
     /// Resets all priorities. An interrupted address change leaves the leader with a higher

@@ -9,6 +9,7 @@ import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.MemberStatus;
 import dev.mainstay.consensus.Membership;
+import dev.mainstay.consensus.PeerEncryption;
 import dev.mainstay.consensus.Peers;
 import dev.mainstay.consensus.Role;
 import dev.mainstay.consensus.StateMachine;
@@ -73,6 +74,7 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
     final RaftPeerId peerId;
 
     private final MemberId self;
+    private final PeerEncryption encryption;
     private final RaftServer server;
     private final RaftServer.Division division;
 
@@ -98,6 +100,7 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
         this.groupId = plan.groupId();
         this.peerId = plan.peerId();
         this.self = plan.identity().member();
+        this.encryption = plan.settings().encryption();
         this.server = server;
         this.division = division;
         this.vote = MetadataCopy.vote(plan.identity());
@@ -334,6 +337,31 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
                 return;
             }
             becomeCandidate();
+        }
+    }
+
+    /// Campaigns at once, after this member has stepped down as the leader of `term`. Its former
+    /// followers grant their own leader a pre-vote.
+    void campaignAgain(long term) {
+        synchronized (division) {
+            if (!isClosing && isRunning() && division.getInfo().isFollower() && term() == term) {
+                becomeCandidate();
+            }
+        }
+    }
+
+    /// Returns whether a member answers on a new connection to its Raft port. Blocks for a few
+    /// seconds at most.
+    boolean canConnectTo(RaftPeerId peer) {
+        var member = membership().find(RatisTypes.memberId(peer));
+        try {
+            if (member.isPresent()) {
+                var _ = MemberConnection.askForReport(member.get(), encryption);
+            }
+            return member.isPresent();
+        } catch (IOException e) {
+            LOG.debug("{} does not answer", peer, e);
+            return false;
         }
     }
 

@@ -60,6 +60,31 @@ class MembershipTest {
     }
 
     @Test
+    void aTransferThatHasFailed_hasNoEffect_whenItsFrozenTargetWakes() throws Exception {
+        try (var group = LocalGroup.started(root, 3)) {
+            var old = group.commit("x");
+            var frozen = group.followersOf(old).getFirst();
+            Await.until("the target has the log", () -> frozen.machine().has("x"));
+
+            LocalGroup.Node leader;
+            long term;
+            // The member handles no request of Raft while the test holds this lock.
+            synchronized (Objects.requireNonNull(frozen.log().current()).division()) {
+                assertThatThrownBy(() ->
+                                old.log().transferLeadership(frozen.id(), Duration.ofSeconds(2)))
+                        .isInstanceOf(LogOperationException.class);
+                leader = group.awaitLeaderOtherThan(frozen);
+                term = leader.log().status().term();
+            }
+            Thread.sleep(500);
+
+            assertThat(group.commit("y")).isEqualTo(leader);
+            Await.until("the target follows", () -> frozen.machine().has("y"));
+            assertThat(frozen.log().status().term()).isEqualTo(term);
+        }
+    }
+
+    @Test
     void aDeadMember_isNotOfferedLeadership_andWritesGoOn() throws Exception {
         var timeout = Duration.ofSeconds(1);
         try (var group = LocalGroup.started(root, 3, options -> options.electionTimeout(timeout))) {

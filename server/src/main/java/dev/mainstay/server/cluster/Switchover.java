@@ -39,15 +39,17 @@ public final class Switchover {
         this.transfer = transfer;
     }
 
-    /// Returns the new leader, or null after the timeout.
+    /// Returns the new leader, or null after the timeout. A transfer that is under way at the
+    /// timeout runs to its end first, so that a switchover never succeeds after a null.
     ///
     /// @param target null for any member but the current leader
     public @Nullable MemberId run(@Nullable MemberId target, Duration timeout)
             throws LogOperationException, InterruptedException {
         var end = Deadline.in(timeout);
+        var watchEnd = end;
         MemberId old = null;
         Tenure asked = null;
-        while (!end.hasPassed()) {
+        while (!watchEnd.hasPassed()) {
             var now = status.get();
             var leader = now.leader();
             if (leader != null) {
@@ -58,11 +60,16 @@ public final class Switchover {
                     return leader;
                 }
                 var tenure = new Tenure(leader, now.term());
-                if (!isWanted && !tenure.equals(asked) && tryTransfer(target, end.remaining())) {
+                if (!isWanted
+                        && !tenure.equals(asked)
+                        && !end.hasPassed()
+                        && tryTransfer(target, end.remaining())) {
                     asked = tenure;
+                    // This node may hear of the new leader later than the old leader does.
+                    watchEnd = end.later(Deadline.in(REQUEST_MAX));
                 }
             }
-            var _ = ClusterWait.of(WaitEvent.CLUSTER_CHANGE, end).pause(POLL);
+            var _ = ClusterWait.of(WaitEvent.CLUSTER_CHANGE, watchEnd).pause(POLL);
         }
         return null;
     }

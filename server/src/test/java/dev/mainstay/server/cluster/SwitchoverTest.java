@@ -91,6 +91,22 @@ class SwitchoverTest {
     }
 
     @Test
+    void aTransferThatSucceedsAfterTheTimeout_isReportedAsASuccess() throws Exception {
+        var at = new LogIndex(1);
+        var late =
+                new Switchover(
+                        () -> new MemberStatus(N3, Role.FOLLOWER, 1, true, leader, at, at, at),
+                        (_, timeout) -> {
+                            Thread.sleep(timeout.plusMillis(1));
+                            leader = N2;
+                        });
+
+        var reported = late.run(N2, Duration.ofMillis(100));
+
+        assertThat(reported).isEqualTo(N2.equals(leader) ? N2 : null);
+    }
+
+    @Test
     void whatCannotWork_isAnError_atOnce() {
         var refusing =
                 new Switchover(
