@@ -39,7 +39,7 @@ write_config() {
     [ "$method" != trust ] || say "warning: anyone who reaches the SQL port gets in without a password"
     echo "host all all all $method" >/tmp/pg_hba.conf
     settings security.hba_file "${hba_file:-/tmp/pg_hba.conf}"
-    echo 'include file("/etc/mainstay/node.conf")'
+    echo "include_if_exists '/etc/mainstay/node.conf'"
     printf '%s\n' "${MAINSTAY_SETTINGS:-}"
     settings node.directory "$data" listen.sql_port "$PGPORT"
   } >"$config"

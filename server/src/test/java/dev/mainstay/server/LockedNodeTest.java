@@ -8,7 +8,6 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import com.google.protobuf.ByteString;
-import com.typesafe.config.ConfigFactory;
 import dev.mainstay.client.Bytes;
 import dev.mainstay.client.Mainstay;
 import dev.mainstay.client.proto.AuthEnableRequest;
@@ -140,9 +139,9 @@ class LockedNodeTest {
     }
 
     private static NodeConfig plain(Map<String, Object> more) throws BadConfig {
-        return ConfigLoader.load(
-                ConfigFactory.parseMap(more).withFallback(ConfigFactory.parseMap(SETTINGS)),
-                folder);
+        var settings = new HashMap<String, Object>(SETTINGS);
+        settings.putAll(more);
+        return ConfigLoader.load(settings, folder);
     }
 
     private static Bootstrap alone(long number) {

@@ -1,6 +1,5 @@
 package dev.mainstay.server;
 
-import com.typesafe.config.ConfigFactory;
 import dev.mainstay.server.config.ConfigLoader;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.support.FreePorts;
@@ -37,7 +36,7 @@ final class OldData implements AutoCloseable {
                         "3650d",
                         "disk.reserve",
                         0);
-        config = ConfigLoader.load(ConfigFactory.parseMap(settings), directory);
+        config = ConfigLoader.load(settings, directory);
         node = Node.start(config);
     }
 

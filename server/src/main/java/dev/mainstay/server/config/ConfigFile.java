@@ -1,120 +1,280 @@
 package dev.mainstay.server.config;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigException;
-import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigIncludeContext;
-import com.typesafe.config.ConfigIncluder;
-import com.typesafe.config.ConfigIncluderFile;
-import com.typesafe.config.ConfigObject;
-import com.typesafe.config.ConfigParseOptions;
-import java.io.File;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Parses a configuration file and the files that it includes. Each of them passes through
-/// [TextFile] and [ConfigSyntax], which the HOCON library's own includer would skip.
+/// The grammar of `node.conf`, which is that of `postgresql.conf`: `name = value # comment`.
 ///
-/// @param path the file whose `include` lines this object follows
-/// @param depth the number of includes that led to the file
-/// @param standard the library's includer, for URLs
-record ConfigFile(Path path, int depth, @Nullable ConfigIncluder standard)
-        implements ConfigIncluder, ConfigIncluderFile {
+/// It adds strings in double quotes, lists, `${NAME}`, and blocks such as `node { name = n0 }`,
+/// which the local clusters of releases up to 0.5 have. Those releases also read HOCON, so a line
+/// that HOCON would read in another way is refused.
+public final class ConfigFile {
 
-    private static final int DEPTH_MAX = 50;
-    private static final List<String> EXTENSIONS = List.of(".conf", ".json", ".properties");
+    private static final int DEPTH_MAX = 10;
 
-    /// @throws ConfigException if a file is unreadable or malformed
-    static Config parse(Path file) {
-        return parse(file, 0);
+    private static final String SINGLE_QUOTED = "'(?:[^'\\\\]|\\\\.|'')*+'";
+    private static final String STRING =
+            SINGLE_QUOTED + "|\"(?:[^\"\\\\]|\\\\[\"\\\\/bfnrt]|\\\\u\\p{XDigit}{4})*+\"";
+    private static final String QUOTE = "['\"`‘’‚“”„]";
+    private static final Pattern VARIABLE = Pattern.compile("\\$\\{([\\w.-]+)}");
+
+    /// Unquoted text without blanks. It cannot begin, end or touch a comment of either grammar.
+    private static final String WORD =
+            "(?!%s|=|//|[^\\h]*//[^\\h]*+\\h++[^#}])(?:[^\\h\"#$\\\\,{}\\[\\]]|%s)++(?!#)"
+                    .formatted(QUOTE, VARIABLE);
+
+    private static final Pattern ITEM = Pattern.compile(STRING + "|" + WORD);
+    private static final String LIST = "\\[\\h*+(?:(?:%s)\\h*+(?:,\\h*+|(?=])))*+]".formatted(ITEM);
+    private static final String NAME = "(?<name>[\\w.]++|\"\\w++\")";
+
+    /// Matches one step through a line. After the first word, `=` would belong to a second setting.
+    private static final Pattern STATEMENT =
+            Pattern.compile(
+                    ("\\h*+(?:(?<end>#.*|$)|(?<close>})|%s(?:\\h*+\\{|(?:\\h*+=\\h*+|\\h++(?![:+]))"
+                         + "(?<value>%s|%s|%4$s(?:\\h++(?![^\\h]*=)%4$s)*+)\\h*+(?=$|[#}])))")
+                            .formatted(NAME, STRING, LIST, WORD),
+                    Pattern.DOTALL);
+
+    private static final Pattern ESCAPE = Pattern.compile("(?s)''|\\\\([0-7]{1,3}|.)");
+
+    /// What to write instead of a malformed line. The first pattern that the line contains counts.
+    private static final List<Map.Entry<String, String>> ADVICE =
+            List.of(
+                    Map.entry(
+                            "(?i)^include(_if_exists)?\\b",
+                            "write include 'FILE' or include_if_exists 'FILE', with the file's"
+                                    + " whole name"),
+                    Map.entry(
+                            "(?<!:)//",
+                            "begin a comment with #, and put a value with // in quotes"),
+                    Map.entry("^[\\w.\"]+\\h*(:|\\+=)", "write name = value"),
+                    Map.entry("^[\\w.]+\\h*=?\\h*(#|$)", "the value is missing from this line"),
+                    Map.entry("^[\\w.]+\\h*=?\\h*\\[", "write a list on one line, as [a, b]"),
+                    Map.entry("\\$", "write a variable as ${NAME}, in a value without quotes"),
+                    Map.entry(
+                            "^[^#]*" + QUOTE,
+                            "a string needs straight quotes at both ends, '' for a quote, and"
+                                    + " \\\\ for a backslash"),
+                    Map.entry("[^\\h]#", "put the value in quotes, or a blank before the comment"),
+                    Map.entry(
+                            "",
+                            "write one name = value on each line, and put a value with \\, a comma"
+                                    + " or brackets in quotes"));
+
+    /// The line that sets a setting last.
+    ///
+    /// @param written the value with its quotes
+    /// @param origin the file and the line, for messages
+    record Assignment(String name, String written, String origin, boolean isIncluded) {
+
+        boolean isList() {
+            return written.startsWith("[");
+        }
+
+        BadConfig refusal(String cause) {
+            return new BadConfig("%s = %s (%s): %s".formatted(name, written, origin, cause));
+        }
     }
 
-    /// Reads a file as versions up to 0.3 did, or returns null if they refused it. They skipped
-    /// relative includes when the file's name had no folder, and a lone CR ended no comment.
-    static @Nullable Config parsePlain(Path file) {
+    private final Map<String, Assignment> assignments = new LinkedHashMap<>();
+    private final Set<String> malformed = new LinkedHashSet<>();
+
+    private ConfigFile() {}
+
+    /// Reads a file and the files that it includes.
+    static ConfigFile read(Path file) {
+        var config = new ConfigFile();
+        config.readFile(file, "", 0);
+        return config;
+    }
+
+    /// Takes values as they are: a quote in one is a letter.
+    static ConfigFile of(Map<String, ?> values, String origin) {
+        var config = new ConfigFile();
+        values.forEach((name, value) ->
+                config.assignments.put(name, new Assignment(name, quote(value), origin, false)));
+        return config;
+    }
+
+    /// Returns the text of a file with these settings.
+    public static String format(Map<String, ?> values) {
+        return values.entrySet().stream()
+                .map(value -> value.getKey() + " = " + quote(value.getValue()) + "\n")
+                .collect(Collectors.joining());
+    }
+
+    Collection<Assignment> assignments() {
+        return assignments.values();
+    }
+
+    /// Returns a message for each malformed line and each unreadable file.
+    Collection<String> malformed() {
+        return malformed;
+    }
+
+    /// @param includedAt where an `include` names the file, for messages
+    private void readFile(Path file, String includedAt, int depth) {
+        List<String> lines;
         try {
-            // A pipe can be read only once.
-            var plain =
-                    Files.isRegularFile(file)
-                            ? ConfigFactory.parseFile(file.toFile()).resolve()
-                            : null;
-            return plain != null
-                            && plain.entrySet().stream()
-                                    .allMatch(
-                                            entry -> NodeSettings.all().containsKey(entry.getKey()))
-                    ? plain
-                    : null;
-        } catch (ConfigException _) {
+            lines = TextFile.read(file).lines().toList();
+        } catch (IOException e) {
+            malformed.add("cannot read %s%s: %s".formatted(file, includedAt, TextFile.reason(e)));
+            return;
+        }
+        var blocks = new ArrayList<String>();
+        for (int i = 0; i < lines.size(); i++) {
+            var origin = file + ": " + (i + 1);
+            if (!readLine(lines.get(i), blocks, file, origin, depth)) {
+                var line = lines.get(i).strip();
+                malformed.add("%s (%s): %s".formatted(line, origin, advice(line)));
+            }
+        }
+        if (!blocks.isEmpty()) {
+            malformed.add("%s: the block %s lacks its }".formatted(file, blocks.getLast()));
+        }
+    }
+
+    /// Returns false if the line is malformed.
+    ///
+    /// @param blocks the names of the open blocks, which this line may change
+    private boolean readLine(
+            String line, List<String> blocks, Path file, String origin, int depth) {
+        var statement = STATEMENT.matcher(line);
+        for (; statement.lookingAt(); statement.region(statement.end(), line.length())) {
+            if (statement.group("end") != null) {
+                return true;
+            }
+            if (statement.group("close") != null) {
+                if (blocks.isEmpty()) {
+                    return false;
+                }
+                blocks.removeLast();
+                continue;
+            }
+            var word = statement.group("name").replace("\"", "").toLowerCase(Locale.ROOT);
+            var name = blocks.isEmpty() ? word : blocks.getLast() + "." + word;
+            var written = statement.group("value");
+            if (written == null) {
+                blocks.add(name);
+            } else if (!name.matches("include(_if_exists)?")) {
+                assignments.put(name, new Assignment(name, written, origin, depth > 0));
+            } else if (!written.matches(SINGLE_QUOTED) || unquote(written).contains("\0")) {
+                return false;
+            } else if (depth == DEPTH_MAX) {
+                malformed.add(origin + ": the file includes itself");
+            } else {
+                var other = file.resolveSibling(unquote(written));
+                if (name.equals("include") || !Files.notExists(other)) {
+                    readFile(other, " (" + origin + ")", depth + 1);
+                }
+            }
+        }
+        return false;
+    }
+
+    private static String advice(String line) {
+        return ADVICE.stream()
+                .filter(advice -> Pattern.compile(advice.getKey()).matcher(line).find())
+                .findFirst()
+                .orElseThrow()
+                .getValue();
+    }
+
+    /// Returns a value without its quotes and with its variables replaced. Commas separate the
+    /// items of a list. The word `null`, which gives a setting its default again, is null.
+    @Nullable String text(Assignment assignment) throws BadConfig {
+        return text(assignment, 0);
+    }
+
+    private @Nullable String text(Assignment assignment, int depth) throws BadConfig {
+        if (assignment.written.equals("null")) {
             return null;
         }
+        var items =
+                assignment.isList()
+                        ? ITEM.matcher(assignment.written).results().map(i -> i.group()).toList()
+                        : List.of(assignment.written);
+        var texts = new ArrayList<String>();
+        for (var item : items) {
+            texts.add(item.matches(STRING) ? unquote(item) : expand(item, assignment, depth));
+        }
+        return String.join(",", texts);
     }
 
-    private static Config parse(Path file, int depth) {
-        if (depth > DEPTH_MAX) {
-            throw new ConfigException.Generic(file + " includes itself");
+    private String expand(String unquoted, Assignment assignment, int depth) throws BadConfig {
+        if (depth == DEPTH_MAX) {
+            throw assignment.refusal("the value refers to itself");
         }
-        if (isOtherFormat(file) || !Files.exists(file)) {
-            // Without this option a missing file is an empty configuration.
-            var options = ConfigParseOptions.defaults().setAllowMissing(false);
-            return ConfigFactory.parseFile(file.toFile(), options);
+        var text = new StringBuilder();
+        var variable = VARIABLE.matcher(unquoted);
+        while (variable.find()) {
+            var setting = assignments.get(variable.group(1));
+            var given = System.getenv(variable.group(1));
+            var value =
+                    setting != null
+                            ? text(setting, depth + 1)
+                            : given == null ? null : unquote(given);
+            if (value == null) {
+                throw assignment.refusal(
+                        variable.group(1) + " is set neither in this file nor in the environment");
+            }
+            variable.appendReplacement(text, Matcher.quoteReplacement(value));
         }
-        try {
-            return ConfigFactory.parseString(
-                    ConfigSyntax.toHocon(TextFile.read(file)),
-                    ConfigParseOptions.defaults()
-                            .setOriginDescription(file.toString())
-                            .setIncluder(new ConfigFile(file, depth, null)));
-        } catch (IOException e) {
-            throw new ConfigException.Generic("cannot read %s: %s".formatted(file, e), e);
-        }
+        return variable.appendTail(text).toString();
     }
 
-    private static boolean isOtherFormat(Path file) {
-        return file.toString().matches(".*\\.(json|properties)");
+    private static String quote(Object value) {
+        return new JsonPrimitive(value.toString()).toString();
     }
 
-    @Override
-    public ConfigIncluder withFallback(ConfigIncluder fallback) {
-        return new ConfigFile(path, depth, fallback);
-    }
-
-    @Override
-    public ConfigObject include(ConfigIncludeContext context, String name) {
-        if (name.startsWith(WrittenValue.MARK)) {
-            return merge(context, path.resolveSibling(name.substring(1)).toFile(), List.of(""));
+    /// Removes the quotes and escapes of a string, as PostgreSQL does for single quotes and JSON
+    /// for double quotes. Returns other text unchanged.
+    static String unquote(String text) {
+        if (!text.matches("(?s)" + STRING)) {
+            return text;
         }
-        return name.matches("(file|https?|jar):.*")
-                ? Objects.requireNonNull(standard).include(context, name)
-                : includeFile(context, path.resolveSibling(name).toFile());
+        if (text.startsWith("\"")) {
+            return JsonParser.parseString(text).getAsString();
+        }
+        // An octal escape is one byte, and Latin-1 has one character for each byte.
+        var bytes = text.substring(1, text.length() - 1).getBytes(UTF_8);
+        var unescaped =
+                ESCAPE.matcher(new String(bytes, ISO_8859_1))
+                        .replaceAll(escape -> Matcher.quoteReplacement(escaped(escape.group(1))));
+        return new String(unescaped.getBytes(ISO_8859_1), UTF_8);
     }
 
-    /// Follows HOCON's `include`, which adds its extensions to a name that has none of them.
-    @Override
-    public ConfigObject includeFile(ConfigIncludeContext context, File name) {
-        if (EXTENSIONS.stream().anyMatch(name.getName()::endsWith)) {
-            return merge(context, name, List.of(""));
+    private static String escaped(@Nullable String code) {
+        if (code == null) {
+            return "'";
         }
-        if (name.isFile() && context.parseOptions().getAllowMissing()) {
-            throw new ConfigException.Generic(
-                    "%s: the name of %s does not end in .conf, so write include '%2$s'"
-                            .formatted(path, name));
+        if (code.matches("[0-7]+")) {
+            return Character.toString(Integer.parseInt(code, 8) & 0xFF);
         }
-        return merge(context, name, EXTENSIONS);
+        return code.matches("[bfnrt]") ? ("\\" + code).translateEscapes() : code;
     }
 
-    /// Reads the files that have the name and one of the extensions. An earlier file wins.
-    private ConfigObject merge(ConfigIncludeContext context, File name, List<String> extensions) {
-        return extensions.stream()
-                .map(extension -> Path.of(name + extension))
-                .filter(file -> Files.isRegularFile(file) && Files.isReadable(file))
-                .map(file -> parse(file, depth + 1))
-                .reduce(Config::withFallback)
-                // The library knows whether the file was required.
-                .orElseGet(() -> ConfigFactory.parseFileAnySyntax(name, context.parseOptions()))
-                .root();
+    /// Returns whether text begins with a quote that [#unquote] has left, and so is a broken
+    /// string.
+    static boolean isBrokenString(String text) {
+        return text.matches("(?s)" + QUOTE + ".*") && !text.matches("(?s)" + STRING);
     }
 }

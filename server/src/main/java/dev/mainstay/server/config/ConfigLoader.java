@@ -1,12 +1,10 @@
 package dev.mainstay.server.config;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigException;
-import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigUtil;
 import dev.mainstay.sql.setting.SettingList;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -16,10 +14,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a node's configuration file and validates every value. Each error is one line.
+/// Reads a node's configuration file and validates every value. A refusal names all wrong lines.
 public final class ConfigLoader {
 
     private static final Set<String> WILDCARDS = Set.of("0.0.0.0", "::", "0:0:0:0:0:0:0:0");
@@ -46,12 +44,7 @@ public final class ConfigLoader {
     }
 
     public static NodeConfig load(Path file) throws BadConfig {
-        return load(file, ConfigLoader::printWarning);
-    }
-
-    /// @param warnings hears of each value that the operator should correct
-    public static NodeConfig load(Path file, Consumer<String> warnings) throws BadConfig {
-        return read(file, warnings).build(file.toAbsolutePath().normalize());
+        return read(file).build(file.toAbsolutePath().normalize());
     }
 
     /// Returns the memory of a node that is about to be started with this file.
@@ -60,91 +53,112 @@ public final class ConfigLoader {
     ///   takes most of the machine, and otherwise the least that a node needs
     public static MemoryPlan planMemory(Path file, boolean isAlone) throws BadConfig {
         long total = isAlone ? MachineLimits.detect().memoryShare() : MemoryPlan.TOTAL_MIN;
-        return read(file, _ -> {}).memory(total, null);
+        return read(file).memory(total, null);
     }
 
     /// @param folder what a relative `node.directory` is relative to
-    public static NodeConfig load(Config raw, Path folder) throws BadConfig {
-        return read(raw, null, folder, _ -> {}).build(null);
+    public static NodeConfig load(Map<String, ?> settings, Path folder) throws BadConfig {
+        return read(ConfigFile.of(settings, "--set"), folder).build(null);
     }
 
     /// Reads the archive's settings as given on a command line, without the rest of a
     /// configuration.
     public static ArchiveAccess archiveAccess(Map<String, String> settings) throws BadConfig {
-        var raw = ConfigFactory.parseMap(settings, "--set");
-        return read(raw, null, Path.of("").toAbsolutePath(), ConfigLoader::printWarning).archive();
+        return read(ConfigFile.of(check(settings), "--set"), Path.of("").toAbsolutePath())
+                .archive();
     }
 
     /// Checks single settings, as given on a command line, without the rest of a configuration.
-    /// Returns them in a spelling that needs no quotes.
+    /// Returns them without quotes.
     public static Map<String, String> check(Map<String, String> settings) throws BadConfig {
         var checked = new TreeMap<String, String>();
-        for (var key : settings.keySet()) {
-            var setting = known(key, "");
-            var raw = ConfigFactory.parseMap(Map.of(key, settings.get(key)), "--set");
-            var value =
-                    new SettingReader(raw, null, Path.of("").toAbsolutePath(), _ -> {})
-                            .read(setting);
-            var written = new WrittenValue(raw, key);
-            // Without its quotes, `1GB` would be another number.
-            checked.put(
-                    key,
-                    written.isQuoted() && setting.kind() instanceof SettingType.Bytes
-                            ? ConfigUnits.bytes((Long) value)
-                            : written.text());
+        for (var setting : settings.entrySet()) {
+            if (ConfigFile.isBrokenString(setting.getValue())) {
+                throw new BadConfig(setting + ": a string needs straight quotes at both ends");
+            }
+            checked.put(setting.getKey(), ConfigFile.unquote(setting.getValue()));
         }
+        var _ = read(ConfigFile.of(checked, "--set"), Path.of("").toAbsolutePath());
         return checked;
     }
 
-    private static ConfigLoader read(Path file, Consumer<String> warnings) throws BadConfig {
-        var folder = file.toAbsolutePath().normalize().resolveSibling("");
-        try {
-            return read(ConfigFile.parse(file), ConfigFile.parsePlain(file), folder, warnings);
-        } catch (ConfigException.IO e) {
-            var why = cause(e);
-            var named = why.startsWith(file.toString()) ? why : file + ": " + why;
-            throw new BadConfig("cannot read " + named);
-        } catch (ConfigException e) {
-            throw new BadConfig(firstLine(e));
-        }
+    private static ConfigLoader read(Path file) throws BadConfig {
+        return read(ConfigFile.read(file), file.toAbsolutePath().normalize().resolveSibling(""));
     }
 
-    private static ConfigLoader read(
-            Config raw, @Nullable Config plain, Path folder, Consumer<String> warnings)
-            throws BadConfig {
-        try {
-            var loader = new ConfigLoader(folder);
-            loader.readAll(PeerSettings.joinLists(raw.resolve()), plain, warnings);
-            return loader;
-        } catch (ConfigException.UnresolvedSubstitution e) {
-            throw new BadConfig(firstLine(e));
-        }
-    }
-
-    private void readAll(Config config, @Nullable Config plain, Consumer<String> warnings)
-            throws BadConfig {
-        for (var entry : config.entrySet()) {
-            var key = String.join(".", ConfigUtil.splitPath(entry.getKey()));
-            known(key, " (" + entry.getValue().origin().description() + ")");
-        }
-        var reader = new SettingReader(config, plain, folder, warnings);
+    private static ConfigLoader read(ConfigFile file, Path folder) throws BadConfig {
+        var loader = new ConfigLoader(folder);
         for (var setting : NodeSettings.all().values()) {
-            if (config.hasPath(setting.key())) {
-                values.put(setting.key(), reader.read(setting));
-            } else if (setting.defaultValue() != null) {
-                var value = setting.kind().read(setting.defaultValue(), false);
-                values.put(setting.key(), Objects.requireNonNull(value));
+            if (setting.defaultValue() != null) {
+                var value = setting.kind().read(setting.defaultValue());
+                loader.values.put(setting.key(), Objects.requireNonNull(value));
             }
         }
-        var keyFile = file("archive.key_file");
-        if (keyFile != null && SecretFile.hasEditorBytes(keyFile)) {
-            warnings.accept(
-                    ("archive.key_file %s has a byte order mark, UTF-16 or carriage returns, which"
-                         + " version 0.3 took for a part of the key. When no node runs 0.3, replace"
-                         + " the file by a copy in plain UTF-8 that passes mainstay restore"
-                         + " --check")
-                            .formatted(keyFile));
+        var refusals = new ArrayList<>(file.malformed());
+        for (var assignment : file.assignments()) {
+            try {
+                loader.set(assignment, file);
+            } catch (BadConfig e) {
+                refusals.add(e.getMessage());
+            }
         }
+        if (!refusals.isEmpty()) {
+            throw new BadConfig(String.join("\n", refusals));
+        }
+        return loader;
+    }
+
+    private void set(ConfigFile.Assignment assignment, ConfigFile file) throws BadConfig {
+        var kind = known(assignment.name(), " (" + assignment.origin() + ")").kind();
+        var text = file.text(assignment);
+        if (text == null) {
+            return;
+        }
+        var value = kind.read(text);
+        if (value == null || (assignment.isList() && !kind.means(SettingType.Meaning.LIST))) {
+            throw assignment.refusal(kind.requirement());
+        }
+        if (kind.means(SettingType.Meaning.PATH)) {
+            if (text.startsWith("~/")) {
+                throw assignment.refusal(
+                        "~ is not expanded, so this is %s: write the whole path"
+                                .formatted(folder.resolve(text)));
+            }
+            if (Stream.of(text.split("\\h")).skip(1).anyMatch(NodeSettings.all()::containsKey)) {
+                throw assignment.refusal("the value runs into the next setting");
+            }
+        }
+        if (assignment.name().equals("node.directory")) {
+            requireNoDataElsewhere(assignment, text);
+        }
+        values.put(assignment.name(), value);
+    }
+
+    /// Refuses a data directory if the node's data is where releases up to 0.3 put it. They took
+    /// single quotes for letters, ended a path at `//` or `#`, and could skip an included file. An
+    /// empty node in the intended folder would look like the loss of all data.
+    private void requireNoDataElsewhere(ConfigFile.Assignment assignment, String text)
+            throws BadConfig {
+        var meant = folder.resolve(text).normalize();
+        var others = new ArrayList<>(List.of(text, "'" + text + "'"));
+        if (assignment.isIncluded() && !hasData(meant)) {
+            others.add(text("node.directory"));
+        }
+        for (var other : others) {
+            var used = folder.resolve(other.split("//|#", 2)[0]).normalize();
+            if (!used.equals(meant) && hasData(used)) {
+                throw assignment.refusal(
+                        ("a node's data is in %s, where release 0.3 took this line to point. Write"
+                             + " node.directory = \"%1$s\", or stop the node and move the data to"
+                             + " %s")
+                                .formatted(used, meant));
+            }
+        }
+    }
+
+    private static boolean hasData(Path directory) {
+        return Stream.of("identity", "bootstrap", "removed")
+                .anyMatch(file -> Files.isRegularFile(directory.resolve(file)));
     }
 
     private NodeConfig build(@Nullable Path file) throws BadConfig {
@@ -365,20 +379,5 @@ public final class ConfigLoader {
             throw new BadConfig(key + " would be " + otherwise + ": lower listen.sql_port");
         }
         return has(key) ? small(key) : otherwise;
-    }
-
-    /// Prints to the standard error, because a script may read a command's standard output.
-    @SuppressWarnings("SystemOut")
-    private static void printWarning(String warning) {
-        System.err.println("warning: " + warning);
-    }
-
-    private static String cause(ConfigException e) {
-        var cause = e.getCause();
-        return cause == null ? firstLine(e) : String.valueOf(cause.getMessage());
-    }
-
-    private static String firstLine(ConfigException e) {
-        return String.valueOf(e.getMessage()).lines().findFirst().orElse("").replace("\\u0000", "");
     }
 }

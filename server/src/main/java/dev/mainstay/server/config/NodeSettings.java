@@ -229,7 +229,7 @@ public final class NodeSettings {
                 of(
                         "disk.reserve",
                         new SettingType.Bytes(0, 100 * TIB),
-                        "1 GB",
+                        "1 GiB",
                         "Disk space to leave free. With less, a leader hands over its"
                                 + " leadership if it can; otherwise it refuses writes and"
                                 + " discards history early. Deletes may use half of the reserve,"

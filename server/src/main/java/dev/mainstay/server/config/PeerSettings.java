@@ -3,8 +3,6 @@ package dev.mainstay.server.config;
 import com.google.common.base.Joiner;
 import com.google.common.base.Splitter;
 import com.google.common.net.HostAndPort;
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigValueFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,21 +69,6 @@ public record PeerSettings(
         return primaryArchive != null ? primaryArchive : Joiner.on(',').join(primaryPeers);
     }
 
-    /// Turns each list of hosts, such as `cluster.peers = [a, b]`, into the text `"a,b"`.
-    static Config joinLists(Config config) {
-        return joinList(joinList(joinList(config, PEERS), STANDBY_OF), MEMBER_HOSTS);
-    }
-
-    private static Config joinList(Config config, String key) {
-        return config.hasPath(key) && config.getAnyRef(key) instanceof List<?> peers
-                ? config.withValue(
-                        key,
-                        ConfigValueFactory.fromAnyRef(
-                                Joiner.on(',').skipNulls().join(peers),
-                                config.getValue(key).origin().description()))
-                : config;
-    }
-
     /// Parses the value of a setting in which commas or blanks separate the peers.
     private static List<HostAndPort> parse(String key, String text, int defaultPort)
             throws BadConfig {
@@ -110,14 +93,14 @@ public record PeerSettings(
         return List.of(
                 new NodeSetting(
                         PEERS,
-                        new SettingType.Text(HOSTS, "HOST or HOST:PORT, separated by commas"),
+                        SettingType.list(HOSTS, "HOST or HOST:PORT, separated by commas"),
                         null,
                         "members are added by hand",
                         "The advertise.host of every node, in the same order on all nodes. The"
                                 + " nodes then form a cluster by themselves."),
                 new NodeSetting(
                         MEMBER_HOSTS,
-                        new SettingType.Text(HOSTS, "hosts, separated by commas"),
+                        SettingType.list(HOSTS, "hosts, separated by commas"),
                         null,
                         "the present members",
                         "If one authority signs for nodes and clients: the hosts of nodes that may"
@@ -146,7 +129,7 @@ public record PeerSettings(
                                 + " has no data."),
                 new NodeSetting(
                         STANDBY_OF,
-                        new SettingType.Text(
+                        SettingType.list(
                                 HOSTS + "|" + ARCHIVE,
                                 "HOST or HOST:PORT, separated by commas, or the URL of an archive"),
                         null,

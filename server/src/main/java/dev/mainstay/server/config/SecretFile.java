@@ -3,16 +3,24 @@ package dev.mainstay.server.config;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_32BE;
+import static java.nio.charset.StandardCharsets.UTF_32LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.base.Utf8;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
-/// A file that holds one secret. The secret is the file's [text][TextFile] without the white space
-/// around it.
+/// A file that holds one secret: random bytes, or text without the white space around it.
+///
+/// Archives are encrypted with the secret, so the way from the file's bytes to the secret is a
+/// stored format and never changes. That is why this class does not use [TextFile].
 ///
 /// Version 0.3 took the bytes that an editor had added for a part of the secret, and encrypted
 /// archives with the result. [#savedForms] lists those results.
@@ -21,6 +29,9 @@ public final class SecretFile {
     /// What editors and shells put after a line of text.
     private static final List<String> ENDINGS =
             List.of("", "\n", "\r\n", " \r\n", "\n\n", "\r\n\r\n");
+
+    /// No text has these characters. UTF-16 that is taken for UTF-8 has them, as random bytes do.
+    private static final Pattern CONTROL = Pattern.compile("[\\x00-\\x08\\x0E-\\x1A\\x1C-\\x1F]");
 
     private final byte[] secret;
     private final byte[] asSaved;
@@ -33,7 +44,7 @@ public final class SecretFile {
     /// Reads a secret, and refuses one that is shorter than `charactersMin`.
     public static SecretFile read(Path file, int charactersMin) throws IOException {
         var bytes = Files.readAllBytes(file);
-        var secret = strip(TextFile.normalize(bytes));
+        var secret = strip(normalize(bytes));
         var asSaved = strip(bytes);
         if (asSaved.length < charactersMin) {
             throw new IOException(
@@ -42,18 +53,6 @@ public final class SecretFile {
         }
         // A secret that is long enough only with the editor's bytes may be in use with those bytes.
         return new SecretFile(secret.length < charactersMin ? asSaved : secret, asSaved);
-    }
-
-    /// Returns whether a file has bytes that version 0.3 took for a part of the secret. False if
-    /// the file is unreadable, which its user reports.
-    static boolean hasEditorBytes(Path file) {
-        try {
-            // A pipe can be read only once.
-            var bytes = Files.isRegularFile(file) ? Files.readAllBytes(file) : new byte[0];
-            return strip(bytes).length != strip(TextFile.normalize(bytes)).length;
-        } catch (IOException _) {
-            return false;
-        }
     }
 
     public byte[] secret() {
@@ -74,6 +73,32 @@ public final class SecretFile {
             }
         }
         return forms;
+    }
+
+    /// Returns text in UTF-8, with line feeds and without a byte order mark. Returns random bytes
+    /// unchanged but for UTF-8's mark.
+    private static byte[] normalize(byte[] bytes) {
+        // Latin-1 keeps every byte as it is.
+        var text = new String(toUtf8(bytes), ISO_8859_1).replaceFirst("^(\\xEF\\xBB\\xBF)+", "");
+        boolean isText =
+                !CONTROL.matcher(text).find() && Utf8.isWellFormed(text.getBytes(ISO_8859_1));
+        return (isText ? text.replaceAll("\r+\n|\r", "\n") : text).getBytes(ISO_8859_1);
+    }
+
+    /// Converts UTF-32 or UTF-16, which ASCII characters at the start give away.
+    private static byte[] toUtf8(byte[] bytes) {
+        for (var charset : List.of(UTF_32LE, UTF_32BE, UTF_16LE, UTF_16BE)) {
+            try {
+                var text = charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+                if (text.matches("(?s)(\uFEFF.{0,3})?\\p{ASCII}{2}.*")
+                        && !CONTROL.matcher(text).find()) {
+                    return text.getBytes(UTF_8);
+                }
+            } catch (CharacterCodingException _) {
+                // The file has another encoding.
+            }
+        }
+        return bytes;
     }
 
     private static byte[] strip(byte[] bytes) {

@@ -1,66 +1,48 @@
 package dev.mainstay.server.config;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_16BE;
-import static java.nio.charset.StandardCharsets.UTF_16LE;
-import static java.nio.charset.StandardCharsets.UTF_32BE;
-import static java.nio.charset.StandardCharsets.UTF_32LE;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import com.google.common.base.Utf8;
+import java.io.CharConversionException;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.regex.Pattern;
 
-/// Reads the files that an operator writes: settings, rules, secrets, credentials and certificates.
-/// The result does not depend on the editor's encoding, byte order mark or line ends.
+/// Reads the files that an operator writes: settings, rules, credentials and certificates.
 public final class TextFile {
-
-    /// No text has these characters. UTF-16 that is taken for UTF-8 has them, as random bytes do.
-    private static final Pattern CONTROL = Pattern.compile("[\\x00-\\x08\\x0E-\\x1A\\x1C-\\x1F]");
 
     private TextFile() {}
 
-    /// Returns a file's text. A byte that belongs to no character becomes U+FFFD.
+    /// Returns a file's text, with line feeds and without byte order marks.
+    ///
+    /// @throws CharConversionException if the file is not text in UTF-8
     public static String read(Path file) throws IOException {
-        return withLineFeeds(new String(readBytes(file), UTF_8));
-    }
-
-    /// Returns a file's text in UTF-8, with line feeds and without a byte order mark. Returns other
-    /// content, such as a random key or a certificate in DER, unchanged but for UTF-8's mark.
-    public static byte[] readBytes(Path file) throws IOException {
-        return normalize(Files.readAllBytes(file));
-    }
-
-    static byte[] normalize(byte[] bytes) {
-        // Latin-1 keeps every byte as it is.
-        var text = new String(toUtf8(bytes), ISO_8859_1).replaceFirst("^(\\xEF\\xBB\\xBF)+", "");
-        boolean isText =
-                !CONTROL.matcher(text).find() && Utf8.isWellFormed(text.getBytes(ISO_8859_1));
-        return (isText ? withLineFeeds(text) : text).getBytes(ISO_8859_1);
-    }
-
-    private static String withLineFeeds(String text) {
-        return text.replaceAll("\r+\n|\r", "\n");
-    }
-
-    /// Converts UTF-32 or UTF-16, which ASCII characters at the start give away.
-    private static byte[] toUtf8(byte[] bytes) {
-        for (var charset : List.of(UTF_32LE, UTF_32BE, UTF_16LE, UTF_16BE)) {
-            try {
-                var text = charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-                if (text.matches("(?s)(\uFEFF.{0,3})?\\p{ASCII}{2}.*")
-                        && !CONTROL.matcher(text).find()) {
-                    return text.getBytes(UTF_8);
-                }
-            } catch (CharacterCodingException _) {
-                // The file has another encoding.
-            }
+        String text;
+        try {
+            text = Files.readString(file);
+        } catch (CharacterCodingException _) {
+            throw notUtf8(file);
         }
-        return bytes;
+        // UTF-16 without its mark is valid UTF-8, in which every second character is zero.
+        if (text.contains("\0")) {
+            throw notUtf8(file);
+        }
+        return text.replace("\uFEFF", "").replaceAll("\r+\n|\r", "\n");
+    }
+
+    /// Says why [#read] failed. The JDK's message is often just the file's name.
+    public static String reason(IOException failure) {
+        return switch (failure) {
+            case NoSuchFileException _ -> "No such file or directory";
+            case AccessDeniedException _ -> "Permission denied";
+            case NotDirectoryException _ -> "Not a directory";
+            default -> String.valueOf(failure.getMessage());
+        };
+    }
+
+    private static IOException notUtf8(Path file) {
+        return new CharConversionException(
+                file.getFileName() + " is UTF-16, Latin-1 or binary: save it as text in UTF-8");
     }
 }

@@ -3,10 +3,9 @@
 /// [HeapOptions] tells the launcher the heap's part. [ArchiveAccess] has the settings for reaching
 /// an archive.
 ///
-/// A value passes through [ConfigFile] (includes), [ConfigSyntax] (PostgreSQL's spellings as
-/// HOCON), [WrittenValue] (quotes), [SettingReader] (paths that earlier versions misread) and
-/// [SettingType] (units and ranges). [TextFile] reads every file that an operator writes, and
-/// [SecretFile] a file with one secret.
+/// A value passes through [ConfigFile] (the grammar) and [SettingType] (units and ranges).
+/// [TextFile] reads the text files that an operator writes, and [SecretFile] a file with one
+/// secret.
 @NullMarked
 package dev.mainstay.server.config;
 

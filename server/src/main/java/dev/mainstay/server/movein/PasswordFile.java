@@ -1,6 +1,7 @@
 package dev.mainstay.server.movein;
 
 import dev.mainstay.server.config.TextFile;
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,7 +25,7 @@ final class PasswordFile {
     }
 
     /// Returns the password of the first line that matches a host, port, database and user. Null if
-    /// no line matches, or the file is unreadable.
+    /// no line matches, or the file cannot be opened.
     static @Nullable String find(Path file, List<String> wanted) {
         try {
             for (var text : TextFile.read(file).lines().toList()) {
@@ -36,6 +37,8 @@ final class PasswordFile {
                 }
             }
             return null;
+        } catch (CharConversionException e) {
+            throw new MoveInFailure("the password file " + e.getMessage());
         } catch (IOException _) {
             return null;
         }

@@ -86,11 +86,11 @@ final class PemFiles {
 
     static byte[] read(Path file) throws IOException {
         try {
-            return TextFile.readBytes(file);
+            return TextFile.read(file).getBytes(StandardCharsets.UTF_8);
         } catch (NoSuchFileException e) {
             throw new IOException("there is no file " + file, e);
         } catch (IOException e) {
-            throw new IOException("cannot read " + file + ": " + e.getMessage(), e);
+            throw new IOException("cannot read " + file + " as PEM: " + TextFile.reason(e), e);
         }
     }
 

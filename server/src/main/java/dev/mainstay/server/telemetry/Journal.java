@@ -3,7 +3,7 @@ package dev.mainstay.server.telemetry;
 import ch.qos.logback.classic.AsyncAppender;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
-import com.typesafe.config.ConfigUtil;
+import com.google.gson.JsonPrimitive;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -113,8 +113,8 @@ public final class Journal {
                 ? "{\"timestamp\":%d,\"level\":\"FATAL\",\"formattedMessage\":%s,\"trace\":%s}"
                         .formatted(
                                 now.toInstant().toEpochMilli(),
-                                ConfigUtil.quoteString(line),
-                                ConfigUtil.quoteString(trace))
+                                new JsonPrimitive(line),
+                                new JsonPrimitive(trace))
                 : trace + TIME.format(now) + " FATAL " + line;
     }
 

@@ -3,11 +3,11 @@ package dev.mainstay.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,20 +16,20 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ConfigLoaderTest {
 
-    private static final Path FOLDER = Path.of("/etc/mainstay");
+    @TempDir private Path folder;
 
     @Test
-    void aNameIsEnough_theRestHasDefaults() throws BadConfig {
+    void aNameIsEnough_theRestHasDefaults() throws Exception {
         var config = load("node.name = n1");
 
         assertThat(config.name()).isEqualTo("n1");
-        assertThat(config.directory()).isEqualTo(FOLDER.resolve("data"));
+        assertThat(config.directory()).isEqualTo(folder.resolve("data"));
         assertThat(config.listen())
                 .isEqualTo(new NodeConfig.Listen("127.0.0.1", 7400, 7401, 7402, 7403));
         assertThat(config.advertise())
                 .isEqualTo(new NodeConfig.Advertise("127.0.0.1", 7400, 7401, 7402, 7403));
         assertThat(config.raft().electionTimeout()).isEqualTo(Duration.ofSeconds(1));
-        assertThat(config.raft().diskReserveBytes()).isEqualTo(1_000_000_000);
+        assertThat(config.raft().diskReserveBytes()).isEqualTo(1 << 30);
         assertThat(config.retention().history()).isEqualTo(Duration.ofHours(24));
         assertThat(config.retention().outcome()).isEqualTo(Duration.ofHours(1));
         assertThat(config.limits().requestBytesMax()).isEqualTo(1_572_864);
@@ -38,21 +38,22 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void portsFollowTheSqlPort_unlessSet() throws BadConfig {
-        var config = load("node.name = n1, listen { sql_port = 9000, raft_port = 1234 }");
+    void portsFollowTheSqlPort_unlessSet() throws Exception {
+        var config = load("node.name = n1\nlisten.sql_port = 9000\nlisten.raft_port = 1234");
 
         assertThat(config.listen())
                 .isEqualTo(new NodeConfig.Listen("127.0.0.1", 9000, 9001, 1234, 9003));
     }
 
     @Test
-    void listenAndAdvertise_areSeparate() throws BadConfig {
+    void listenAndAdvertise_areSeparate() throws Exception {
         var config =
                 load(
                         """
                         node.name = n1
                         listen.host = 0.0.0.0
-                        advertise { host = db1.example.org, grpc_port = 443 }
+                        advertise.host = db1.example.org
+                        advertise.grpc_port = 443
                         """);
 
         assertThat(config.listen().host()).isEqualTo("0.0.0.0");
@@ -62,7 +63,7 @@ class ConfigLoaderTest {
 
     @Test
     void listeningEverywhere_needsAName() {
-        assertRefused("node.name = n1, listen.host = 0.0.0.0")
+        assertRefused("node.name = n1\nlisten.host = 0.0.0.0")
                 .hasMessageContaining("advertise.host must be set");
     }
 
@@ -92,19 +93,19 @@ class ConfigLoaderTest {
                     """)
     void anUnknownKey_thatIsNoTypingError_saysWhatToDo(String key, String advice) {
         assertRefused("node.name = n1\n" + key + " = 1")
-                .hasMessageStartingWith("unknown setting " + key)
+                .hasMessageStartingWith("unknown setting " + key.toLowerCase(Locale.ROOT))
                 .hasMessageEndingWith("; " + advice);
     }
 
     @Test
     void aValueOutOfRange_namesKeyValueAndRange() {
-        assertRefused("node.name = n1, ha.election_timeout = 10ms")
-                .hasMessageContaining("ha.election_timeout = \"10ms\"")
-                .hasMessageContaining("s or h, 300ms to 50s");
-        assertRefused("node.name = n1, kv.txn_ops = 0")
+        assertRefused("node.name = n1\nha.election_timeout = 10ms")
+                .hasMessageContaining("ha.election_timeout = 10ms")
+                .hasMessageContaining("min or h, 300ms to 50s");
+        assertRefused("node.name = n1\nkv.txn_ops = 0")
                 .hasMessageContaining("kv.txn_ops = 0")
-                .hasMessageContaining("number, 1 to 100000");
-        assertRefused("node.name = n1, kv.request_bytes = 1 GB")
+                .hasMessageContaining("leading zero, 1 to 100000");
+        assertRefused("node.name = n1\nkv.request_bytes = 1 GB")
                 .hasMessageContaining("kv.request_bytes")
                 .hasMessageContaining("MiB, 1 KiB to 10 MiB");
         assertRefused("node.name = \"n 1\"")
@@ -113,12 +114,12 @@ class ConfigLoaderTest {
 
     @Test
     void aValueOfAnotherType_isRefused() {
-        assertRefused("node.name = n1, ha.election_timeout = soon")
-                .hasMessageContaining("ha.election_timeout = \"soon\"");
-        assertRefused("node.name = n1, kv.txn_ops = [1]").hasMessageContaining("kv.txn_ops");
-        assertRefused("node.name = n1, disk.reserve = \"1 GX\"")
+        assertRefused("node.name = n1\nha.election_timeout = soon")
+                .hasMessageContaining("ha.election_timeout = soon");
+        assertRefused("node.name = n1\nkv.txn_ops = [1]").hasMessageContaining("kv.txn_ops");
+        assertRefused("node.name = n1\ndisk.reserve = \"1 GX\"")
                 .hasMessageContaining("disk.reserve");
-        assertRefused("node.name = n1, node.group = xyz").hasMessageContaining("hexadecimal");
+        assertRefused("node.name = n1\nnode.group = xyz").hasMessageContaining("hexadecimal");
     }
 
     @Test
@@ -128,12 +129,12 @@ class ConfigLoaderTest {
 
     @Test
     void equalPorts_areRefused() {
-        assertRefused("node.name = n1, listen.grpc_port = 7400").hasMessageContaining("differ");
+        assertRefused("node.name = n1\nlisten.grpc_port = 7400").hasMessageContaining("differ");
     }
 
     @Test
     void portsAbove65535_areRefused() {
-        assertRefused("node.name = n1, listen.sql_port = 65535")
+        assertRefused("node.name = n1\nlisten.sql_port = 65535")
                 .hasMessageContaining("listen.grpc_port would be 65536");
     }
 
@@ -143,9 +144,9 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void aMissingFile_aFolderAndBadSyntax_areOneLineEach(@TempDir Path folder) throws IOException {
+    void aMissingFile_aFolderAndBadSyntax_areOneLineEach() throws IOException {
         var broken = folder.resolve("node.conf");
-        Files.writeString(broken, "node {\n name = ");
+        Files.writeString(broken, "node {\n name = a");
 
         assertThatThrownBy(() -> ConfigLoader.load(folder.resolve("none.conf")))
                 .isInstanceOf(BadConfig.class)
@@ -157,16 +158,16 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void theDirectory_isRelativeToTheFile(@TempDir Path folder) throws IOException, BadConfig {
+    void theDirectory_isRelativeToTheFile() throws IOException, BadConfig {
         var file = folder.resolve("node.conf");
-        Files.writeString(file, "node { name = n1, directory = ../elsewhere }");
+        Files.writeString(file, "node.name = n1\nnode.directory = ../elsewhere");
 
         assertThat(ConfigLoader.load(file).directory())
                 .isEqualTo(folder.resolveSibling("elsewhere"));
     }
 
     @Test
-    void singleSettings_areCheckedWithoutTheRest() throws BadConfig {
+    void singleSettings_areCheckedWithoutTheRest() throws Exception {
         ConfigLoader.check(Map.of("ha.election_timeout", "2s", "kv.txn_ops", "256"));
 
         assertThatThrownBy(() -> ConfigLoader.check(Map.of("kv.txn_ops", "many")))
@@ -176,11 +177,11 @@ class ConfigLoaderTest {
                 .hasMessageContaining("did you mean kv.txn_ops?");
     }
 
-    private static NodeConfig load(String text) throws BadConfig {
-        return ConfigLoader.load(ConfigFactory.parseString(text), FOLDER);
+    private NodeConfig load(String text) throws BadConfig, IOException {
+        return ConfigLoader.load(Files.writeString(folder.resolve("node.conf"), text));
     }
 
-    private static org.assertj.core.api.AbstractThrowableAssert<?, ?> assertRefused(String text) {
+    private org.assertj.core.api.AbstractThrowableAssert<?, ?> assertRefused(String text) {
         return assertThatThrownBy(() -> load(text))
                 .isInstanceOf(BadConfig.class)
                 .satisfies(e -> assertThat(e.getMessage()).doesNotContain("\n"));

@@ -2,7 +2,6 @@ package dev.mainstay.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -94,6 +93,6 @@ class NodeSettingsTest {
     }
 
     private static NodeConfig load(Map<String, Object> values) throws BadConfig {
-        return ConfigLoader.load(ConfigFactory.parseMap(values), Path.of("/etc/mainstay"));
+        return ConfigLoader.load(values, Path.of("/etc/mainstay"));
     }
 }

@@ -8,6 +8,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Set;
 
 /// The ways in which editors and shells save the same text.
 public enum SavedAs {
@@ -21,6 +22,10 @@ public enum SavedAs {
     UTF_32,
     NO_LAST_NEWLINE,
     TRAILING_BLANKS;
+
+    public boolean isUtf8() {
+        return !Set.of(POWERSHELL, BIG_ENDIAN, UTF_16_WITHOUT_MARK, UTF_32).contains(this);
+    }
 
     public Path write(Path file, String text) throws IOException {
         return Files.write(

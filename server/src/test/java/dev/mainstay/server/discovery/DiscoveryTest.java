@@ -3,7 +3,6 @@ package dev.mainstay.server.discovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.typesafe.config.ConfigFactory;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.ConfigLoader;
 import dev.mainstay.server.security.CertificateAuthority;
@@ -12,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -50,19 +50,14 @@ class DiscoveryTest {
                         "node.directory",
                         "n" + node,
                         "cluster.peers",
-                        // A list and a text mean the same.
-                        node == 0 ? addresses : String.join(", ", addresses),
+                        String.join(", ", addresses),
                         "cluster.discovery_port",
                         ports.get(node).toString(),
                         "cluster.secret_file",
                         Files.writeString(folder.resolve("secret"), secret).toString());
-        opened.add(
-                new Discovery(
-                        ConfigLoader.load(
-                                ConfigFactory.parseMap(further)
-                                        .withFallback(ConfigFactory.parseMap(settings)),
-                                folder),
-                        () -> isEmpty));
+        var all = new HashMap<String, Object>(settings);
+        all.putAll(further);
+        opened.add(new Discovery(ConfigLoader.load(all, folder), () -> isEmpty));
         return opened.getLast();
     }
 

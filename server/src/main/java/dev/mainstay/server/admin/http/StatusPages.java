@@ -1,7 +1,7 @@
 package dev.mainstay.server.admin.http;
 
-import com.typesafe.config.ConfigRenderOptions;
-import com.typesafe.config.ConfigValueFactory;
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
 import dev.mainstay.consensus.Role;
 import dev.mainstay.server.cluster.EventLog;
 import dev.mainstay.server.config.NodeConfig;
@@ -26,6 +26,8 @@ final class StatusPages {
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSSSSSxxx").withZone(ZoneOffset.UTC);
     private static final long EPOCH_MICROS = 946_684_800_000_000L;
     private static final Duration ASK_MAX = Duration.ofSeconds(2);
+
+    private static final Gson JSON = new GsonBuilder().disableHtmlEscaping().create();
 
     private final Gateway gateway;
     private final NodeConfig config;
@@ -174,12 +176,8 @@ final class StatusPages {
         return page;
     }
 
-    static String json(Map<String, Object> page) {
-        return ConfigValueFactory.fromMap(page).render(ConfigRenderOptions.concise());
-    }
-
-    static String json(List<Object> page) {
-        return ConfigValueFactory.fromIterable(page).render(ConfigRenderOptions.concise());
+    static String json(Object page) {
+        return JSON.toJson(page);
     }
 
     private String scope() {

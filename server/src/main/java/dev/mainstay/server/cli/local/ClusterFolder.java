@@ -1,15 +1,16 @@
 package dev.mainstay.server.cli.local;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigException;
-import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigRenderOptions;
-import com.typesafe.config.ConfigValueFactory;
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonParseException;
+import com.google.gson.annotations.SerializedName;
 import dev.mainstay.server.cli.start.DirectoryLock;
 import dev.mainstay.server.cli.terminal.CommandFailure;
 import dev.mainstay.server.config.BadConfig;
+import dev.mainstay.server.config.ConfigFile;
 import dev.mainstay.server.config.ConfigLoader;
 import dev.mainstay.server.config.NodeConfig;
+import dev.mainstay.server.config.TextFile;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -19,7 +20,6 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -30,8 +30,15 @@ import org.jspecify.annotations.Nullable;
 public record ClusterFolder(Path path) {
 
     private static final String DESCRIPTION = "cluster.json";
-    private static final ConfigRenderOptions READABLE =
-            ConfigRenderOptions.defaults().setOriginComments(false);
+    private static final Gson JSON =
+            new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create();
+
+    /// A [Description] as it is stored. A damaged file may lack any part.
+    private record Stored(
+            @Nullable String group,
+            int nodes,
+            @SerializedName("base_port") int basePort,
+            @Nullable Map<String, String> settings) {}
 
     /// The contents of `cluster.json`.
     ///
@@ -72,32 +79,34 @@ public record ClusterFolder(Path path) {
                             : "there is no cluster in " + path + ": run cluster start");
         }
         try {
-            return parse(ConfigFactory.parseFile(file.toFile()));
-        } catch (ConfigException | IllegalArgumentException e) {
-            throw new CommandFailure(file + " is damaged: " + e.getMessage());
+            if (JSON.fromJson(TextFile.read(file), Stored.class)
+                            instanceof Stored(String group, int nodes, int port, var settings)
+                    && group != null
+                    && nodes > 0
+                    && port > 0
+                    && settings != null
+                    && !settings.containsValue(null)) {
+                return new Description(HexFormat.fromHexDigitsToLong(group), nodes, port, settings);
+            }
+            throw new CommandFailure(
+                    file + " is damaged: it needs group, nodes, base_port and settings");
+        } catch (IOException e) {
+            throw new CommandFailure("cannot read " + file + ": " + TextFile.reason(e));
+        } catch (JsonParseException | IllegalArgumentException e) {
+            throw new CommandFailure(
+                    file
+                            + " is damaged: "
+                            + String.valueOf(e.getMessage()).lines().findFirst().orElse(""));
         }
-    }
-
-    private static Description parse(Config config) {
-        var settings = new LinkedHashMap<String, String>();
-        for (var entry : config.getObject("settings").entrySet()) {
-            settings.put(entry.getKey(), String.valueOf(entry.getValue().unwrapped()));
-        }
-        return new Description(
-                HexFormat.fromHexDigitsToLong(config.getString("group")),
-                config.getInt("nodes"),
-                config.getInt("base_port"),
-                settings);
     }
 
     void write(Description description) throws IOException {
-        var values = new LinkedHashMap<String, Object>();
-        values.put("group", HexFormat.of().toHexDigits(description.group()));
-        values.put("nodes", description.nodes());
-        values.put("base_port", description.basePort());
-        values.put("settings", description.settings());
+        var group = HexFormat.of().toHexDigits(description.group());
+        var stored =
+                new Stored(
+                        group, description.nodes(), description.basePort(), description.settings());
         var temporary = path.resolve(DESCRIPTION + ".new");
-        Files.writeString(temporary, ConfigValueFactory.fromMap(values).render(READABLE));
+        Files.writeString(temporary, JSON.toJson(stored) + "\n");
         Files.move(temporary, path.resolve(DESCRIPTION), StandardCopyOption.ATOMIC_MOVE);
     }
 
@@ -106,8 +115,7 @@ public record ClusterFolder(Path path) {
         for (int k = 0; k < description.nodes(); k++) {
             Files.createDirectories(node(k));
             Files.writeString(
-                    node(k).resolve("node.conf"),
-                    config(description, k).root().render(READABLE.setJson(false)));
+                    node(k).resolve("node.conf"), ConfigFile.format(config(description, k)));
         }
     }
 
@@ -115,13 +123,13 @@ public record ClusterFolder(Path path) {
         return ConfigLoader.load(config(description, k), node(k));
     }
 
-    private static Config config(Description description, int k) {
+    private static Map<String, Object> config(Description description, int k) {
         var values = new TreeMap<String, Object>(description.settings());
         values.put("node.name", "n" + k);
         values.put("node.directory", "data");
         values.put("node.group", HexFormat.of().toHexDigits(description.group()));
         values.put("listen.sql_port", description.basePort() + 10 * k);
-        return ConfigFactory.parseMap(values, "cluster start");
+        return values;
     }
 
     PartitionFile partition() {

@@ -36,7 +36,7 @@ public final class ClusterNode {
     /// @param launch null when no process will be started
     ClusterNode(Path folder, @Nullable LaunchCommand launch) throws BadConfig {
         this.folder = folder;
-        this.config = ConfigLoader.load(folder.resolve("node.conf"), _ -> {});
+        this.config = ConfigLoader.load(folder.resolve("node.conf"));
         this.memory = ConfigLoader.planMemory(folder.resolve("node.conf"), false);
         this.launch = launch;
     }

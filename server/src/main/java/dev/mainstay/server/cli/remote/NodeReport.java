@@ -1,7 +1,8 @@
 package dev.mainstay.server.cli.remote;
 
-import com.typesafe.config.ConfigException;
-import com.typesafe.config.ConfigFactory;
+import com.google.gson.Gson;
+import com.google.gson.JsonParseException;
+import com.google.gson.annotations.SerializedName;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.security.OperatorKey;
 import dev.mainstay.server.security.Tls;
@@ -11,6 +12,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// The status that a node reports on its HTTP port.
 ///
@@ -36,6 +38,19 @@ public record NodeReport(
 
     private static final int ANSWER_MILLIS_MAX = 1_000;
     private static final Set<String> WILDCARDS = Set.of("0.0.0.0", "::");
+
+    /// The part of `/patroni` that a report needs.
+    private record Page(@Nullable Status mainstay) {}
+
+    private record Status(
+            String role,
+            String leader,
+            boolean ready,
+            long term,
+            long applied,
+            long lag,
+            @SerializedName("disk_full") boolean isDiskFull,
+            boolean fenced) {}
 
     public static String nearlyFull(String name) {
         return "%s: its disk is nearly full, so writes that need space are refused; what is kept free is disk.reserve"
@@ -84,19 +99,19 @@ public record NodeReport(
 
     private static Optional<NodeReport> parse(String body) {
         try {
-            var status = ConfigFactory.parseString(body).getConfig("mainstay");
-            boolean isFenced = status.hasPath("fenced") && status.getBoolean("fenced");
-            return Optional.of(
-                    new NodeReport(
-                            status.getString("role"),
-                            status.getString("leader"),
-                            status.getBoolean("ready") || isFenced,
-                            status.getLong("term"),
-                            status.getLong("applied"),
-                            status.getLong("lag"),
-                            status.hasPath("disk_full") && status.getBoolean("disk_full"),
-                            isFenced));
-        } catch (ConfigException _) {
+            return Optional.ofNullable(new Gson().fromJson(body, Page.class))
+                    .map(Page::mainstay)
+                    .map(status ->
+                            new NodeReport(
+                                    status.role,
+                                    status.leader,
+                                    status.ready || status.fenced,
+                                    status.term,
+                                    status.applied,
+                                    status.lag,
+                                    status.isDiskFull,
+                                    status.fenced));
+        } catch (JsonParseException _) {
             // Something else listens there.
             return Optional.empty();
         }

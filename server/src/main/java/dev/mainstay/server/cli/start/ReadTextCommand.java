@@ -2,6 +2,7 @@ package dev.mainstay.server.cli.start;
 
 import dev.mainstay.server.config.TextFile;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -16,7 +17,7 @@ public final class ReadTextCommand implements Callable<Integer> {
     @Override
     @SuppressWarnings("SystemOut")
     public Integer call() throws IOException {
-        System.out.writeBytes(TextFile.readBytes(file));
+        System.out.writeBytes(TextFile.read(file).getBytes(StandardCharsets.UTF_8));
         System.out.flush();
         return 0;
     }

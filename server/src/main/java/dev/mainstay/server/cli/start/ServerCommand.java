@@ -131,7 +131,7 @@ public final class ServerCommand implements Callable<Integer> {
         if (isFirst && standbyOf != null) {
             throw new CommandFailure("a standby takes its data from its primary: leave out --init");
         }
-        var loaded = ConfigLoader.load(file, LoggerFactory.getLogger(ConfigLoader.class)::warn);
+        var loaded = ConfigLoader.load(file);
         PortCheck.check(loaded);
         Journal.open();
         try (var _ = DirectoryLock.take(loaded.directory())) {

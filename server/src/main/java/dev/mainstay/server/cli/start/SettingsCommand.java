@@ -24,7 +24,8 @@ public final class SettingsCommand implements Callable<Integer> {
             Terminal.print(asFile ? line(setting) : row(setting));
         }
         if (!asFile) {
-            Terminal.print("A duration without a unit counts milliseconds.");
+            Terminal.print(
+                    "A duration or size other than 0 needs its unit. MB is the same as MiB.");
         }
         return 0;
     }

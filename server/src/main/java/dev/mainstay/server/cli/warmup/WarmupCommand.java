@@ -1,6 +1,5 @@
 package dev.mainstay.server.cli.warmup;
 
-import com.typesafe.config.ConfigFactory;
 import dev.mainstay.server.cli.remote.MemberAddresses;
 import dev.mainstay.server.cli.remote.NodeReport;
 import dev.mainstay.server.cli.start.BootstrapOptions;
@@ -139,7 +138,7 @@ public final class WarmupCommand implements Callable<Integer> {
         for (var use : List.of("sql", "grpc", "raft", "http")) {
             values.put("listen." + use + "_port", freePort());
         }
-        return ConfigLoader.load(ConfigFactory.parseMap(values), folder);
+        return ConfigLoader.load(values, folder);
     }
 
     private static int freePort() throws IOException {

@@ -37,7 +37,7 @@ public record HbaRules(List<HbaRule> rows) {
         try {
             return parse(TextFile.read(file), file);
         } catch (IOException e) {
-            throw new IOException("cannot read " + file + ": " + e, e);
+            throw new IOException("cannot read " + file + ": " + TextFile.reason(e), e);
         }
     }
 

@@ -4,10 +4,8 @@ import dev.mainstay.server.config.TextFile;
 import dev.mainstay.server.security.hba.HbaRule.Location;
 import dev.mainstay.server.security.hba.HbaRule.Word;
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,7 +92,7 @@ final class HbaTokenizer {
             if (mayBeMissing && e instanceof NoSuchFileException) {
                 return List.of();
             }
-            throw new IOException(failure + reason(e), e);
+            throw new IOException(failure + TextFile.reason(e), e);
         }
     }
 
@@ -119,15 +117,6 @@ final class HbaTokenizer {
     private static boolean isConfiguration(Path entry) {
         var name = String.valueOf(entry.getFileName());
         return name.endsWith(SUFFIX) && !name.startsWith(".") && !Files.isDirectory(entry);
-    }
-
-    private static String reason(IOException failure) {
-        return switch (failure) {
-            case NoSuchFileException _ -> "No such file or directory";
-            case AccessDeniedException _ -> "Permission denied";
-            case NotDirectoryException _ -> "Not a directory";
-            default -> String.valueOf(failure.getMessage());
-        };
     }
 
     /// Splits a line into fields at blanks. A field whose `@FILE` is empty matches nothing, whereas

@@ -2,8 +2,9 @@ package dev.mainstay.server.admin.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
+import com.google.gson.Gson;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.Role;
@@ -184,14 +185,15 @@ class HttpPortTest {
 
         var page = page("/patroni");
 
-        assertThat(page.getString("state")).isEqualTo("running");
-        assertThat(page.getString("role")).isEqualTo("primary");
-        assertThat(page.getLong("timeline")).isEqualTo(3);
-        assertThat(page.getLong("xlog.location")).isEqualTo(1_000);
-        assertThat(page.getString("patroni.name")).isEqualTo("n0");
-        assertThat(page.getString("mainstay.leader")).isEqualTo("n0");
-        assertThat(page.getLong("mainstay.revision")).isEqualTo(5);
-        assertThat(page("/health").getString("patroni.name")).isEqualTo("n0");
+        assertThat(page.get("state").getAsString()).isEqualTo("running");
+        assertThat(page.get("role").getAsString()).isEqualTo("primary");
+        assertThat(page.get("timeline").getAsLong()).isEqualTo(3);
+        assertThat(page.getAsJsonObject("xlog").get("location").getAsLong()).isEqualTo(1_000);
+        assertThat(page.getAsJsonObject("patroni").get("name").getAsString()).isEqualTo("n0");
+        assertThat(page.getAsJsonObject("mainstay").get("leader").getAsString()).isEqualTo("n0");
+        assertThat(page.getAsJsonObject("mainstay").get("revision").getAsLong()).isEqualTo(5);
+        assertThat(page("/health").getAsJsonObject("patroni").get("name").getAsString())
+                .isEqualTo("n0");
     }
 
     @Test
@@ -200,22 +202,24 @@ class HttpPortTest {
 
         var page = page("/patroni");
 
-        assertThat(page.getString("role")).isEqualTo("replica");
-        assertThat(page.getLong("xlog.received_location")).isEqualTo(2_000);
-        assertThat(page.getLong("xlog.replayed_location")).isEqualTo(1_000);
-        assertThat(page.getLong("mainstay.lag")).isEqualTo(10);
+        assertThat(page.get("role").getAsString()).isEqualTo("replica");
+        assertThat(page.getAsJsonObject("xlog").get("received_location").getAsLong())
+                .isEqualTo(2_000);
+        assertThat(page.getAsJsonObject("xlog").get("replayed_location").getAsLong())
+                .isEqualTo(1_000);
+        assertThat(page.getAsJsonObject("mainstay").get("lag").getAsLong()).isEqualTo(10);
     }
 
     @Test
     void theCluster_isAllMembers() throws Exception {
         gateway.become(Role.LEADER, true, SELF, 9);
 
-        var members = page("/cluster").getConfigList("members");
+        var members = page("/cluster").getAsJsonArray("members").asList();
 
         assertThat(members).hasSize(3);
-        assertThat(members.get(0).getString("role")).isEqualTo("leader");
-        assertThat(members.get(0).getInt("port")).isEqualTo(7400);
-        assertThat(members.get(1).getString("lag")).isEqualTo("unknown");
+        assertThat(members.get(0).getAsJsonObject().get("role").getAsString()).isEqualTo("leader");
+        assertThat(members.get(0).getAsJsonObject().get("port").getAsInt()).isEqualTo(7400);
+        assertThat(members.get(1).getAsJsonObject().get("lag").getAsString()).isEqualTo("unknown");
     }
 
     @Test
@@ -241,7 +245,7 @@ class HttpPortTest {
         for (var path : List.of("/metrics", "/patroni", "/cluster", "/history", "/config")) {
             assertStatus(403, "GET", path);
         }
-        assertThat(page("/health").root().unwrapped())
+        assertThat(new Gson().<Object>fromJson(page("/health"), Object.class))
                 .isEqualTo(Map.of("state", "running", "role", "primary"));
         assertThat(assertStatus(503, "GET", "/replica")).doesNotContain("n0");
     }
@@ -258,8 +262,8 @@ class HttpPortTest {
         }
     }
 
-    private Config page(String path) throws Exception {
-        return ConfigFactory.parseString(assertStatus(200, "GET", path));
+    private JsonObject page(String path) throws Exception {
+        return JsonParser.parseString(assertStatus(200, "GET", path)).getAsJsonObject();
     }
 
     private String assertStatus(int status, String method, String path) throws Exception {
@@ -279,6 +283,6 @@ class HttpPortTest {
 
     private static NodeConfig config() throws BadConfig {
         var values = Map.of("node.name", "n0", "listen.http_port", FreePorts.one());
-        return ConfigLoader.load(ConfigFactory.parseMap(values), Path.of("/nowhere"));
+        return ConfigLoader.load(values, Path.of("/nowhere"));
     }
 }

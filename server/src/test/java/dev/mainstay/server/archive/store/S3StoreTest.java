@@ -87,7 +87,7 @@ class S3StoreTest {
         }
         var quoted =
                 Files.readString(server.credentials()).replaceAll("= *(\\S+)", "= '$1' # ours");
-        var saved = SavedAs.POWERSHELL.write(folder.resolve("saved"), quoted);
+        var saved = SavedAs.BYTE_ORDER_MARK.write(folder.resolve("saved"), quoted);
         try (var files = open("s3://bucket/some/prefix", server, saved)) {
             assertThat(files.folders()).containsExactly("t");
         }
