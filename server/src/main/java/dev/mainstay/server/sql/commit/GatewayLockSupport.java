@@ -47,23 +47,11 @@ final class GatewayLockSupport implements LeaderLink.LocalStore, RemoteSessionSe
     }
 
     @Override
-    public boolean isRemoved(String member) {
-        return named(member).findAny().isEmpty();
-    }
-
-    @Override
-    public boolean isImpaired(String member) {
-        return named(member).anyMatch(one -> gateway.conditions().isImpaired(one.id()));
-    }
-
-    @Override
     public boolean isSlow(String member) {
-        return named(member).anyMatch(one -> gateway.conditions().isSlow(one.id()));
-    }
-
-    @Override
-    public boolean hasSlowNetwork(String member) {
-        return named(member).anyMatch(one -> gateway.conditions().hasSlowNetwork(one.id()));
+        var conditions = gateway.conditions();
+        return named(member)
+                .anyMatch(
+                        one -> conditions.isSlow(one.id()) || conditions.hasSlowNetwork(one.id()));
     }
 
     @Override

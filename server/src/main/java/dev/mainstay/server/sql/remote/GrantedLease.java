@@ -8,88 +8,87 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The leader's side of another node's [LockLease]: decides when that node's locks are revoked.
+/// The leader's side of another node's [LockLease]: decides when that node loses its locks.
 /// Thread-safe.
+///
+/// **The rule:** a node that is slow or silent, and delays a session of another node, is revoked.
+/// The leader does not ask the node first, because it annuls the node's commits before it frees a
+/// lock.
+///
+/// | from | to | when |
+/// |---|---|---|
+/// | SOUND | SUSPECT | the node has been slow for [#PATIENCE], or silent for [#SILENCE] |
+/// | SUSPECT | SOUND | the node is neither slow nor silent any more |
+/// | SUSPECT | REVOKED | the node blocks a request that has waited for [#PATIENCE] |
+/// | SUSPECT | REVOKED | the node has been silent for [LockLease#WAIT], so its lease has run out |
+/// | SOUND, SUSPECT | REVOKED | all ports of the node refuse connections, or the stream fails |
+/// | SOUND, SUSPECT | RETURNED | the node closes the stream |
+///
+/// REVOKED and RETURNED are final, and the stream ends with them. [RemoteNode] then frees the
+/// node's locks: advisory locks when the node can no longer rely on them ([#end]), all others at
+/// once.
 ///
 /// Time is counted in ticks, each of which lasts at least [#TICK]. So a pause of this process
 /// counts as one tick, and costs no node its locks.
 final class GrantedLease {
     private static final Logger LOG = LoggerFactory.getLogger(GrantedLease.class);
     private static final Duration TICK = Duration.ofMillis(100);
+    private static final Duration PATIENCE = Duration.ofSeconds(1);
 
-    /// A node that is slow for fewer ticks is not evicted, unless it is impaired.
-    private static final int SLOW_TICKS = 12;
+    /// Longer than [HeldLease] takes to replace a connection that swallows its messages.
+    private static final Duration SILENCE = Duration.ofSeconds(2);
 
-    /// A node that is silent for more ticks after a reply may be dead, and would keep a row until
-    /// its lease ends.
-    private static final int SUSPECT_TICKS = 8;
+    private enum State {
+        SOUND,
+        SUSPECT,
+        REVOKED,
+        RETURNED;
 
-    /// A node that was told of its eviction gets so many ticks to give up its locks. Its answer
-    /// takes the network for which it may have been evicted, and can be lost.
-    private static final int SURRENDER_TICKS = 8;
-
-    /// A slow node may keep a session of another node waiting for this time.
-    private static final Duration TOLERATED_WAIT = Duration.ofMillis(500);
-
-    /// A node whose only fault is a somewhat slow network gets time for a short transaction.
-    private static final Duration TOLERATED_NETWORK_WAIT = Duration.ofSeconds(3);
+        boolean isFinal() {
+            return this == REVOKED || this == RETURNED;
+        }
+    }
 
     final TxnId id;
 
+    private final String member;
     private final RemoteSessionService.LocalLog members;
     private final RemoteNodeLocks locks;
 
-    /// Belongs to the thread of [#awaitEnd].
-    private long slowTicks;
-
-    /// Guarded by `this`, like the next four fields.
-    private long silentTicks;
-
-    /// The silent ticks since the last reply. A node stops asking while it gets no replies.
-    private long unexplainedTicks;
-
-    /// The ticks since a renewal was last refused for the eviction; -1 before the first refusal.
-    private long refusedTicks = -1;
-
-    private Future<?> lastReply = CompletableFuture.completedFuture(true);
-
-    private Deadline promisedEnd = Deadline.now();
-
-    /// The last request; null for a node of release 0.4. Volatile, like the next two: written under
-    /// `this`.
-    private volatile @Nullable LeaseRenewal last;
-
-    private volatile boolean isEvicted;
-    private volatile boolean isOver;
+    /// Volatile: written by [#moveTo].
+    private volatile State state = State.SOUND;
 
     /// Volatile: written by the event loop.
     private volatile boolean isConnected = true;
 
-    GrantedLease(TxnId id, RemoteSessionService.LocalLog members, RemoteNodeLocks locks) {
+    /// Belongs to the thread of [#awaitEnd].
+    private long slowTicks;
+
+    /// The ticks since the last reply. Guarded by `this`, like the next two fields.
+    private long silentTicks;
+
+    private Future<?> lastReply = CompletableFuture.completedFuture(true);
+    private Deadline promisedEnd = Deadline.now();
+
+    GrantedLease(
+            TxnId id, String member, RemoteSessionService.LocalLog members, RemoteNodeLocks locks) {
         this.id = id;
+        this.member = member;
         this.members = members;
         this.locks = locks;
     }
 
-    /// Promises to keep the locks for [LockLease#WAIT]. Returns false if the node is evicted, and
-    /// throws [LostException] if its locks are being revoked.
-    synchronized boolean renew(@Nullable LeaseRenewal request) {
-        if (isOver) {
+    /// Promises to keep the node's advisory locks for [LockLease#WAIT]. Throws [LostException] if
+    /// the lease is over.
+    synchronized void renew() {
+        if (isOver()) {
             throw new LostException();
         }
-        if (isEvicted) {
-            refusedTicks = 0;
-        } else {
-            last = request;
-            silentTicks = 0;
-            unexplainedTicks = 0;
-            promisedEnd = Deadline.in(LockLease.WAIT);
-        }
-        return !isEvicted;
+        silentTicks = 0;
+        promisedEnd = Deadline.in(LockLease.WAIT);
     }
 
     /// @param reply completes when the last renewal is answered
@@ -97,8 +96,8 @@ final class GrantedLease {
         lastReply = reply;
     }
 
-    boolean canReconnect() {
-        return last != null && !isOver;
+    boolean isOver() {
+        return state.isFinal();
     }
 
     void setConnected(boolean isConnected) {
@@ -106,79 +105,83 @@ final class GrantedLease {
     }
 
     /// Ends a lease that the node has given up.
-    synchronized void waive() {
-        isOver = true;
-        promisedEnd = Deadline.now();
+    synchronized void takeBack() {
+        if (!isOver()) {
+            moveTo(State.RETURNED);
+        }
     }
 
-    /// Refuses further renewals, and returns until when the node may rely on its advisory locks. A
-    /// node of release 0.4 gives them up with its stream.
+    /// Revokes the lease unless it is over, and returns until when the node may rely on its
+    /// advisory locks.
     synchronized Deadline end() {
-        isOver = true;
-        return last == null ? Deadline.now() : promisedEnd;
+        if (!isOver()) {
+            moveTo(State.REVOKED);
+        }
+        return state == State.RETURNED ? Deadline.now() : promisedEnd;
     }
 
-    /// Watches the other node, and returns when the lease is over or this node stops.
-    void awaitEnd(BooleanSupplier isStopping) {
-        while (!isOver && !isStopping.getAsBoolean()) {
+    private void moveTo(State next) {
+        assert Thread.holdsLock(this) && !isOver()
+                : "the lease of " + member + " goes from " + state + " to " + next;
+        state = next;
+    }
+
+    /// Watches the other node, and returns when the lease is over or this node stops. Returns
+    /// whether the node is revoked for being slow.
+    boolean awaitEnd(BooleanSupplier isStopping) {
+        while (true) {
             var _ = Deadline.in(TICK).awaitUninterruptibly(TICK, () -> false);
+            if (isOver() || isStopping.getAsBoolean()) {
+                return false;
+            }
+            slowTicks = members.isSlow(member) ? slowTicks + 1 : 0;
             countTick();
-            var node = last;
-            if (node != null && !isOver) {
-                check(node);
+            if (state == State.SUSPECT && locks.delaysOthers(PATIENCE)) {
+                var _ = end();
+                LOG.warn(
+                        "{} is {}, and keeps other nodes waiting: its sessions lose their locks",
+                        member,
+                        isSlow() ? "slow" : "silent");
+                return isSlow();
+            }
+            if (!isConnected && isProbeDue() && members.seemsDead(member)) {
+                var _ = end();
+                return false;
             }
         }
     }
 
     private synchronized void countTick() {
-        unexplainedTicks = lastReply.isDone() ? unexplainedTicks + 1 : 0;
-        if (refusedTicks >= 0 && lastReply.isDone() && ++refusedTicks > SURRENDER_TICKS) {
-            isOver = true;
+        if (isOver()) {
+            return;
         }
-        if (++silentTicks > LockLease.WAIT.dividedBy(TICK) && !isOver) {
-            assert promisedEnd.hasPassed() : "a lease ends " + promisedEnd.remaining() + " early";
-            isOver = true;
-            if (locks.hasOwners()) {
-                LOG.warn(
-                        "another node has been silent for {} s: its sessions lose their locks",
-                        LockLease.WAIT.toSeconds());
-            }
+        // A node stops asking while it gets no replies, which is no fault of that node.
+        silentTicks = lastReply.isDone() ? silentTicks + 1 : 0;
+        if (!exceeds(silentTicks, LockLease.WAIT)) {
+            moveTo(isSlow() || exceeds(silentTicks, SILENCE) ? State.SUSPECT : State.SOUND);
+            return;
         }
-    }
-
-    private synchronized boolean isSuspect() {
-        return unexplainedTicks > SUSPECT_TICKS;
-    }
-
-    private void check(LeaseRenewal node) {
-        if (isSuspect()) {
-            locks.letOthersPass();
-        }
-        slowTicks = members.isSlow(node.member()) ? slowTicks + 1 : 0;
-        if ((isSuspect() && members.isRemoved(node.member()))
-                || (!isConnected && isProbeDue() && members.seemsDead(node.member()))) {
-            var _ = end();
-        } else if (!isEvicted && doesHarm(node)) {
-            evict(node.member());
+        assert state == State.SUSPECT && promisedEnd.hasPassed()
+                : "a lease that is " + state + " runs out " + promisedEnd.remaining() + " early";
+        moveTo(State.REVOKED);
+        if (locks.hasOwners()) {
+            LOG.warn(
+                    "{} has been silent for {} s: its sessions lose their locks",
+                    member,
+                    LockLease.WAIT.toSeconds());
         }
     }
 
-    private boolean doesHarm(LeaseRenewal node) {
-        if (slowTicks > SLOW_TICKS || (slowTicks > 0 && members.isImpaired(node.member()))) {
-            return locks.delaysOthers(node.isBehind(), TOLERATED_WAIT);
-        }
-        // Such a node lags by each of its round trips, and a large commit takes many.
-        return members.hasSlowNetwork(node.member())
-                && locks.delaysOthers(true, TOLERATED_NETWORK_WAIT);
+    private boolean isSlow() {
+        return exceeds(slowTicks, PATIENCE);
+    }
+
+    private static boolean exceeds(long ticks, Duration limit) {
+        return ticks > limit.dividedBy(TICK);
     }
 
     /// A probe may take longer than a tick, so probes stop before they prolong the lease much.
     private synchronized boolean isProbeDue() {
         return promisedEnd.remaining().compareTo(LockLease.HOLD) > 0;
-    }
-
-    private synchronized void evict(String member) {
-        isEvicted = true;
-        LOG.warn("{} lags, and keeps other nodes waiting: its sessions lose their locks", member);
     }
 }

@@ -9,7 +9,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 
 /// Renews the [LockLease] of a stream to the leader, and notices when the leader falls silent.
 /// [GrantedLease] is the leader's side. Thread-safe.
@@ -29,7 +28,6 @@ final class HeldLease {
 
     private final LinkStream stream;
     private final OutgoingCall call;
-    private final Runnable onEviction;
 
     /// The intervals of [LockLease#RENEWAL] that have begun since the last reply. A pause of this
     /// process counts as one.
@@ -38,19 +36,13 @@ final class HeldLease {
     /// See [LockOwner.Tenure].
     private final AtomicLong confirmed = new AtomicLong(-1);
 
-    /// The leader's revision in its last reply. Volatile: written by the event loop.
-    private volatile long leaderRevision;
-
-    /// This node's status and lag at the last interval. Volatile: written by [#beginInterval].
+    /// This node's status at the last interval. Volatile: written by [#beginInterval].
     private volatile NodeStatus status;
 
-    private volatile boolean isBehind;
-
-    HeldLease(LinkStream stream, OutgoingCall call, NodeStatus status, Runnable onEviction) {
+    HeldLease(LinkStream stream, OutgoingCall call, NodeStatus status) {
         this.stream = stream;
         this.call = call;
         this.status = status;
-        this.onEviction = onEviction;
         var random = UUID.randomUUID();
         // Never 0 in the high half, which is reserved for the ids that nodes generate.
         id = new TxnId(random.getMostSignificantBits() | 1, random.getLeastSignificantBits());
@@ -73,7 +65,6 @@ final class HeldLease {
     /// Does the work of one interval. Never blocks.
     void beginInterval(NodeStatus now) {
         status = now;
-        isBehind = now.revision() < leaderRevision;
         // The lease cannot have been annulled before its first request.
         confirmed.compareAndSet(-1, now.revision());
         int silent = silence.getAndIncrement();
@@ -89,9 +80,9 @@ final class HeldLease {
     /// Asks for a renewal. The result fails with [LostException] if the leader grants none.
     CompletableFuture<LinkStream.Response> renew() {
         var now = status;
-        var request = new LeaseRenewal(now.name(), stream.term(), call.received(), isBehind);
+        var request = new LeaseRenewal(id, now.name(), stream.term(), call.received());
         var renewal = lease.beginRenewal();
-        return stream.ping(Op.LEASE, out -> request.write(out.int64(id.high()).int64(id.low())))
+        return stream.ping(Op.LEASE, request::write)
                 .thenApply(response -> {
                     if (response.code() != LinkProtocol.ResponseCode.DONE) {
                         throw new LostException();
@@ -104,17 +95,12 @@ final class HeldLease {
                 });
     }
 
-    private void check(LeaseRenewal.@Nullable Reply reply) {
-        if (reply == null) {
-            call.forbidReconnects();
-            return;
-        }
-        assert !(reply.isGranted() && reply.isEvicted()) : reply;
+    private void check(LeaseRenewal.Reply reply) {
+        assert !(reply.isGranted() && reply.isRevoked()) : reply;
         call.acknowledge(id, reply.received());
-        leaderRevision = reply.revision();
-        if (reply.isEvicted()) {
-            onEviction.run();
-            stream.surrender();
+        if (reply.isRevoked()) {
+            stream.noteEnd(LinkProtocol.TOO_SLOW);
+            stream.retire();
         }
         if (!reply.isGranted()) {
             throw new LostException();

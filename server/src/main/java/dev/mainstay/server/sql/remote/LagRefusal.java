@@ -5,8 +5,8 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.support.Deadline;
 import java.time.Duration;
 
-/// Refuses row and advisory locks to the sessions of a node that the leader has evicted, until the
-/// node has recovered. Thread-safe.
+/// Refuses row and advisory locks to the sessions of a node that the leader has revoked for being
+/// slow, until the node has recovered. Thread-safe.
 final class LagRefusal {
     private static final Duration AFTER_RECOVERY = Duration.ofSeconds(2);
 

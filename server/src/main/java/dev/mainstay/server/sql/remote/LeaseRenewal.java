@@ -1,44 +1,41 @@
 package dev.mainstay.server.sql.remote;
 
+import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
-import org.jspecify.annotations.Nullable;
 
-/// The fields that follow the lease's id in [LinkProtocol.Op#LEASE]. Release 0.4 neither sends nor
-/// reads them, and replies with one byte.
+/// The fields of [LinkProtocol.Op#LEASE].
+///
+/// Release 0.5 also exchanges whether the node lags: the request ends with a flag, and the reply
+/// with a revision. This build sends constants for both, and reads neither.
 ///
 /// @param member the sender's name
 /// @param received how many messages of the stream the sender has got
-/// @param isBehind whether the sender has yet to apply the revision of the last reply
-record LeaseRenewal(String member, long term, long received, boolean isBehind) {
+record LeaseRenewal(TxnId lease, String member, long term, long received) {
 
     /// @param isGranted whether the leader has confirmed its term
-    /// @param isEvicted whether the node must give up its locks, because its lag delays others
+    /// @param isRevoked whether the node loses its locks for being slow. Only release 0.5 says so
+    ///   here; this build ends the stream with [LinkProtocol#TOO_SLOW]
     /// @param received how many messages of the stream the leader has got
-    /// @param revision the newest that the leader has applied
-    record Reply(boolean isGranted, boolean isEvicted, long received, long revision) {
+    record Reply(boolean isGranted, boolean isRevoked, long received) {
 
         byte[] encode() {
-            var out = new ByteSink(24).int8(isGranted ? 1 : 0).int8(isEvicted ? 1 : 0);
-            return out.varint(received).int64(revision).toByteArray();
+            var out = new ByteSink(24).int8(isGranted ? 1 : 0).int8(isRevoked ? 1 : 0);
+            return out.varint(received).int64(0).toByteArray();
         }
 
-        /// Returns null for the reply of release 0.4.
-        static @Nullable Reply read(ByteSource in) {
-            return in.remaining() == 1
-                    ? null
-                    : new Reply(in.flag(), in.flag(), in.varint(), in.int64());
+        static Reply read(ByteSource in) {
+            return new Reply(in.flag(), in.flag(), in.varint());
         }
     }
 
     void write(ByteSink out) {
-        out.text(member).int64(term).varint(received).int8(isBehind ? 1 : 0);
+        out.int64(lease.high()).int64(lease.low());
+        out.text(member).int64(term).varint(received).int8(1);
     }
 
-    /// Returns null for a request of release 0.4.
-    static @Nullable LeaseRenewal read(ByteSource in) {
-        return in.remaining() == 0
-                ? null
-                : new LeaseRenewal(in.text(), in.int64(), in.varint(), in.flag());
+    static LeaseRenewal read(ByteSource in) {
+        var lease = new TxnId(in.int64(), in.int64());
+        return new LeaseRenewal(lease, in.text(), in.int64(), in.varint());
     }
 }

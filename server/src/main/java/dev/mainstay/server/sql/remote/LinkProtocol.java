@@ -11,6 +11,7 @@ import io.grpc.Drainable;
 import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.Marshaller;
+import io.grpc.Status;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -40,6 +41,10 @@ final class LinkProtocol {
                     .setRequestMarshaller(new Bytes())
                     .setResponseMarshaller(new Bytes())
                     .build();
+
+    /// Ends the stream of a node that is revoked for being slow. gRPC itself never uses this code.
+    /// Release 0.5 takes it for a failed call, and learns of the end when it reconnects.
+    static final Status TOO_SLOW = Status.FAILED_PRECONDITION;
 
     /// The kind of a request. Members may run different builds, so a letter never changes its
     /// meaning. The letters `t` and `o` are retired.
@@ -75,7 +80,6 @@ final class LinkProtocol {
         RECOVER('y'),
 
         /// Sets an owner's `deadlock_timeout`, and how long it has waited for former leaders.
-        /// Release 0.4 neither sends nor reads the second value.
         DEADLOCK_TIMEOUT('m'),
 
         /// Locks a row under whichever key it has by then.
@@ -95,12 +99,12 @@ final class LinkProtocol {
         /// Asks for a read index, which the leader's lease may prove. The response is -1 for none.
         READ_INDEX('I'),
 
-        /// See [Reconnect]. Only a leader that has sent a [LeaseRenewal.Reply] knows it.
+        /// See [Reconnect].
         RECONNECT('A'),
-        /// Offers the rows of an owner's queued commit; see [RowOffers]. Needs format 5.
+        /// Offers the rows of an owner's queued commit; see [RowOffers].
         OFFER('O'),
         /// Like TAKE with a wait, and accepts an offer. The response then ends with the id of the
-        /// offering commit. Needs format 5.
+        /// offering commit.
         TAKE_EARLY('E');
 
         private static final Op[] ALL = values();

@@ -18,6 +18,7 @@ import dev.mainstay.statemachine.mvcc.ByteSource;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.support.Deadline;
 import io.grpc.Channel;
+import io.grpc.Status;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -33,16 +34,10 @@ import org.jspecify.annotations.Nullable;
 /// broken stream stays broken.
 final class LinkStream {
 
-    /// See [#retire].
-    private static final long RETIREMENT_MILLIS = 2_000;
-
     /// See [#awaitCleanup].
     private static final Duration CLEANUP = Duration.ofSeconds(2);
 
-    /// See [#surrender].
-    private static final long SURRENDER_MILLIS = 200;
-
-    /// See [#isLively]. The leader revokes a lease after 5 s of silence.
+    /// See [#isLively]. After this silence the leader may revoke the lease.
     private static final long LIVELY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     final LockCache cache = new LockCache(this);
@@ -56,8 +51,10 @@ final class LinkStream {
 
     private final OutgoingCall call;
 
-    /// Set before other threads see the stream.
+    /// Set before other threads see the stream, like the next field.
     private @Nullable HeldLease lease;
+
+    private Runnable onTooSlow = () -> {};
 
     /// Volatile: written by the event loop and by the thread that closes the stream.
     private volatile boolean isBroken;
@@ -78,7 +75,7 @@ final class LinkStream {
         this.onRequest = onRequest;
         this.term = term;
         this.leader = leader;
-        call = new OutgoingCall(channel, eventLoop, this::receive, this::markBroken);
+        call = new OutgoingCall(channel, eventLoop, this::receive, this::noteEnd);
     }
 
     /// Opens a stream that carries no locks.
@@ -88,8 +85,11 @@ final class LinkStream {
     }
 
     /// Opens a stream to the leader.
-    void openWithLease(long group, NodeStatus now, Runnable onEviction) {
-        lease = new HeldLease(this, call, now, onEviction);
+    ///
+    /// @param onTooSlow runs if the leader revokes the lease because this node is slow
+    void openWithLease(long group, NodeStatus now, Runnable onTooSlow) {
+        this.onTooSlow = onTooSlow;
+        lease = new HeldLease(this, call, now);
         call.open(true);
         sendOneWay(Op.HELLO, out -> out.int64(group));
         lease.beginInterval(now);
@@ -263,32 +263,27 @@ final class LinkStream {
         }
     }
 
+    /// Notes that the other node has ended the stream.
+    void noteEnd(Status how) {
+        if (how.getCode() == LinkProtocol.TOO_SLOW.getCode()) {
+            onTooSlow.run();
+        }
+        markBroken();
+    }
+
     private void markBroken() {
         isBroken = true;
         open.values().forEach(awaited -> awaited.completeExceptionally(new LostException()));
     }
 
-    /// Stops using the stream, and closes it later. A former leader of release 0.4 that does not
-    /// know of its successor would revoke the lease if the stream ended at once. Any thread.
+    /// Closes the stream, but keeps the locks, so that a later leader can take them over. Any
+    /// thread.
     void retire() {
-        closeIn(RETIREMENT_MILLIS, false);
-    }
-
-    /// Gives up all locks. The leader learns of that after this node has ended their sessions.
-    void surrender() {
-        lease().lease.giveUp();
-        closeIn(SURRENDER_MILLIS, true);
-    }
-
-    private void closeIn(long millis, boolean freesLocks) {
-        assert !freesLocks || !lease().lease.isValid()
-                : "the leader frees locks on which sessions rely: " + tenure();
         markBroken();
-        CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS)
-                .execute(() -> call.close(freesLocks));
+        call.close(false);
     }
 
-    /// Closes the stream at once, and gives up all locks. Any thread.
+    /// Closes the stream, and gives up all locks. Any thread.
     void close() {
         if (lease != null) {
             lease.lease.giveUp();

@@ -26,12 +26,13 @@ final class OutgoingCall {
                     Status.Code.OK,
                     Status.Code.NOT_FOUND,
                     Status.Code.DEADLINE_EXCEEDED,
-                    Status.Code.INVALID_ARGUMENT);
+                    Status.Code.INVALID_ARGUMENT,
+                    LinkProtocol.TOO_SLOW.getCode());
 
     private final Channel channel;
     private final Executor eventLoop;
     private final Consumer<byte[]> receiver;
-    private final Runnable onEnd;
+    private final Consumer<Status> onEnd;
     private final OutgoingMessages requests;
     private final AtomicLong received = new AtomicLong();
 
@@ -44,7 +45,11 @@ final class OutgoingCall {
     private long attempts;
     private boolean isOver;
 
-    OutgoingCall(Channel channel, Executor eventLoop, Consumer<byte[]> receiver, Runnable onEnd) {
+    OutgoingCall(
+            Channel channel,
+            Executor eventLoop,
+            Consumer<byte[]> receiver,
+            Consumer<Status> onEnd) {
         this.channel = channel;
         this.eventLoop = eventLoop;
         this.receiver = receiver;
@@ -52,7 +57,7 @@ final class OutgoingCall {
         requests = new OutgoingMessages(eventLoop);
     }
 
-    /// @param mayReconnect whether [#acknowledge] or [#forbidReconnects] will follow
+    /// @param mayReconnect whether [#acknowledge] will follow
     void open(boolean mayReconnect) {
         onLoop(() -> {
             requests.setKeeping(mayReconnect);
@@ -80,10 +85,6 @@ final class OutgoingCall {
             name = lease;
             requests.acknowledge(messages);
         });
-    }
-
-    void forbidReconnects() {
-        onLoop(() -> requests.setKeeping(false));
     }
 
     /// Continues on a new call if the last one has failed.
@@ -138,7 +139,7 @@ final class OutgoingCall {
             detach(_ -> {});
             if (name == null || FINAL.contains(status.getCode())) {
                 isOver = true;
-                onEnd.run();
+                onEnd.accept(status);
             }
         }
     }
@@ -166,7 +167,7 @@ final class OutgoingCall {
             eventLoop.execute(work);
         } catch (RejectedExecutionException _) {
             // The node has stopped, and its channels are closed.
-            onEnd.run();
+            onEnd.accept(Status.UNAVAILABLE);
         }
     }
 }

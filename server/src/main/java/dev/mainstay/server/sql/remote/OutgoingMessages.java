@@ -55,6 +55,7 @@ final class OutgoingMessages {
 
     /// Forgets the messages before number `received`.
     void acknowledge(long received) {
+        assert received <= sent : "the peer has got " + received + " of " + sent + " messages";
         while (!unacknowledged.isEmpty() && firstKept() < received) {
             unacknowledged.remove();
         }

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /// The requests between a new leader and the other members, and their answers. All travel as
-/// [Op#RECOVER]. A member of release 0.4 takes each for [#reclaim], and answers [#YES].
+/// [Op#RECOVER].
 ///
 /// A request throws [LostException] if the member does not answer in time.
 public final class RecoveryRequests {

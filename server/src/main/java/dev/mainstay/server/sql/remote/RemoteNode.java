@@ -164,7 +164,7 @@ final class RemoteNode {
     /// Continues the stream on another call. Returns false if it is too late for that call.
     boolean reconnect(IncomingCall next, Reconnect where) {
         var granted = lease;
-        if (granted == null || !granted.canReconnect() || where.attempt() <= attempt) {
+        if (granted == null || granted.isOver() || where.attempt() <= attempt) {
             return false;
         }
         responses.acknowledge(where.firstResponse());
@@ -181,7 +181,7 @@ final class RemoteNode {
 
     void disconnect(IncomingCall failed) {
         var granted = lease;
-        if (granted == null || !granted.canReconnect()) {
+        if (granted == null || granted.isOver()) {
             end(Status.CANCELLED);
         } else if (failed.equals(call)) {
             granted.setConnected(false);
@@ -192,7 +192,7 @@ final class RemoteNode {
     void complete() {
         var granted = lease;
         if (granted != null) {
-            granted.waive();
+            granted.takeBack();
         }
         end(Status.OK);
     }
@@ -241,35 +241,29 @@ final class RemoteNode {
     }
 
     private byte[] renewLease(long number, ByteSource in) {
-        var id = new TxnId(in.int64(), in.int64());
         var request = LeaseRenewal.read(in);
-        var granted = Objects.requireNonNullElseGet(lease, () -> beginLease(id));
-        boolean isKept = granted.renew(request);
-        if (request == null) {
-            return new byte[] {1};
-        }
+        var granted = Objects.requireNonNullElseGet(lease, () -> beginLease(request));
+        granted.renew();
         responses.setKeeping(true);
         responses.acknowledge(request.received());
         long got = received;
-        long revision = service.log().revision();
         var replied =
                 service.locks()
                         .confirmTerm(request.term())
-                        .thenApply(leads ->
-                                new LeaseRenewal.Reply(leads && isKept, !isKept, got, revision))
+                        .thenApply(leads -> new LeaseRenewal.Reply(leads, false, got))
                         .thenAccept(reply -> respond(number, reply::encode));
         granted.noteReply(replied);
         return DEFERRED;
     }
 
-    private GrantedLease beginLease(TxnId id) {
-        var granted = new GrantedLease(id, service.log(), locks);
+    private GrantedLease beginLease(LeaseRenewal first) {
+        var granted = new GrantedLease(first.lease(), first.member(), service.log(), locks);
         lease = granted;
-        byLease.put(id, this);
+        byLease.put(granted.id, this);
         try {
             leaseWatchers.execute(() -> {
-                granted.awaitEnd(leaseWatchers::isShutdown);
-                end(Status.DEADLINE_EXCEEDED);
+                boolean isSlow = granted.awaitEnd(leaseWatchers::isShutdown);
+                end(isSlow ? LinkProtocol.TOO_SLOW : Status.DEADLINE_EXCEEDED);
             });
         } catch (RejectedExecutionException _) {
             // This node has stopped, so it grants no lease.

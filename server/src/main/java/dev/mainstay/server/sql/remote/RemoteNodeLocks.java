@@ -60,15 +60,8 @@ final class RemoteNodeLocks {
     }
 
     /// See [LeaderLocks#delaysOthers]. Any thread.
-    boolean delaysOthers(boolean isBehind, Duration tolerated) {
-        return hasOwners() && service.locks().delaysOthers(owners(), isBehind, tolerated);
-    }
-
-    /// See [LeaderLocks#letOthersPass]. Any thread.
-    void letOthersPass() {
-        if (hasOwners()) {
-            service.locks().letOthersPass(owners());
-        }
+    boolean delaysOthers(Duration patience) {
+        return hasOwners() && service.locks().delaysOthers(owners(), patience);
     }
 
     private List<LeaderLocks.Owner> owners() {
@@ -121,7 +114,7 @@ final class RemoteNodeLocks {
             Consumer<Supplier<byte[]>> threads,
             Consumer<Supplier<byte[]>> here) {
         long name = in.varint();
-        if (cache != null && AFTER_COMMIT.contains(op) && !proxies.containsKey(name)) {
+        if (AFTER_COMMIT.contains(op) && !proxies.containsKey(name)) {
             return DONE;
         }
         if (op == Op.OFFER) {
@@ -170,8 +163,7 @@ final class RemoteNodeLocks {
             }
             case COMMIT_UNDER -> owner.commitUnder(new TxnId(in.int64(), in.int64()));
             case REDUCE -> owner.reduce(LinkProtocol.decodeLocks(in));
-            case DEADLOCK_TIMEOUT ->
-                    owner.setTimes(in.int64(), in.remaining() > 0 ? in.int64() : 0);
+            case DEADLOCK_TIMEOUT -> owner.setTimes(in.int64(), in.int64());
             case DETACH -> owner.detach();
             case CANCEL -> owner.cancel();
             case RESUME -> owner.resume();
@@ -273,7 +265,7 @@ final class RemoteNodeLocks {
         return new ByteSink(9).int8(isTaken ? 1 : 0).int64(service.log().revision()).toByteArray();
     }
 
-    /// Revokes all locks of the other node, which is gone or silent.
+    /// Revokes all locks of the other node, whose stream has ended.
     void revoke(@Nullable TxnId lease, Deadline leaseEnd) {
         proxies.values().forEach(ProxyLockOwner::cancel);
         var owners = new ArrayList<LeaderLocks.Owner>();

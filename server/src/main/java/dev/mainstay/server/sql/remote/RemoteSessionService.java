@@ -76,15 +76,9 @@ public final class RemoteSessionService {
         /// id. The action must not block, and may run twice. Returns how to end the wait.
         Runnable whenCommitted(TxnId id, Runnable action);
 
-        /// Returns whether the member with this name is clearly slower than a majority.
+        /// Returns whether the member with this name, or its network, is clearly slower than a
+        /// majority.
         boolean isSlow(String member);
-
-        boolean hasSlowNetwork(String member);
-
-        /// Whether the member has been seriously slow for seconds, perhaps since before this term.
-        boolean isImpaired(String member);
-
-        boolean isRemoved(String member);
 
         /// Returns whether all ports of a member refuse connections.
         boolean seemsDead(String member);

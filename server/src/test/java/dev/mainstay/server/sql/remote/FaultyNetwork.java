@@ -15,13 +15,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 /// The network between [LinkedNodes]. As with TCP, a call that has lost a message delivers no later
 /// one in that direction.
 final class FaultyNetwork implements ClientInterceptor {
-    /// Volatile, like the next two fields: written by the test.
+    /// Volatile, like the next field: written by the test.
     volatile boolean losesRequests;
 
     volatile boolean losesResponses;
-
-    /// Whether the leader never learns that the follower has ended a call.
-    volatile boolean losesEnds;
 
     /// The follower's requests so far.
     final Queue<LinkProtocol.Op> sent = new ConcurrentLinkedQueue<>();
@@ -68,13 +65,6 @@ final class FaultyNetwork implements ClientInterceptor {
                 isMute |= losesRequests;
                 if (!isMute) {
                     super.sendMessage(message);
-                }
-            }
-
-            @Override
-            public void halfClose() {
-                if (!losesEnds) {
-                    super.halfClose();
                 }
             }
         };

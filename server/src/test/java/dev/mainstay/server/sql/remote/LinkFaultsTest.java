@@ -259,62 +259,33 @@ class LinkFaultsTest {
     }
 
     @Test
-    void aSlowNode_isRefused_onlyOnceItKeepsAnotherNodeWaiting() {
+    void aSlowNode_isRevokedAndRefused_onlyOnceItKeepsAnotherNodeWaiting() {
         nodes.isFollowerSlow = true;
-        assertThat(there.ask(BUMP)).startsWith("UPDATE 1");
+        assertThat(there.ask("begin; " + BUMP)).contains("UPDATE 1");
         assertThat(nodes.catchUps).hasValue(1);
-        assertEvictionBehindAHolder();
+        int checks = nodes.slowChecks.get();
+        Await.until("the node is suspect", () -> nodes.slowChecks.get() > checks + 12);
+        assertThat(there.ask("commit; begin; " + BUMP)).contains("COMMIT", "UPDATE 1");
+
+        assertThat(here.ask(BUMP)).startsWith("UPDATE 1");
+        assertThat(there.ask("commit")).contains("! 40001");
+        assertThat(there.ask("select v from t")).startsWith("2");
         assertThat(there.ask(BUMP)).startsWith("! 57P03 this node is too slow");
     }
 
     @Test
-    void aNodeWithASlowNetwork_keepsNoOtherNodeWaitingForLong() {
-        nodes.isNetworkSlow = true;
-        assertThat(there.ask(BUMP)).startsWith("UPDATE 1");
-        assertEvictionBehindAHolder();
-    }
-
-    @Test
-    void aNodeWithASlowNetwork_alsoLosesALockThatItHadBeforeTheWait() {
-        nodes.isNetworkSlow = true;
+    void aSilentNode_thatKeepsAnotherWaiting_losesItsRowBeforeItsLeaseRunsOut() {
         assertThat(there.ask("begin; " + BUMP)).contains("UPDATE 1");
+        var resume = nodes.pauseFollower();
+        int checks = nodes.slowChecks.get();
+        var answer = here.ask(BUMP);
+        int ticks = nodes.slowChecks.get() - checks;
+        resume.run();
 
-        assertThat(here.ask(BUMP)).startsWith("UPDATE 1");
+        assertThat(answer).startsWith("UPDATE 1");
+        assertThat(ticks).as("of the 50 ticks that a lease lasts").isLessThan(40);
         assertThat(there.ask("commit")).contains("! 40001");
-    }
-
-    /// The advisory lock shows that the row was freed before the lease had run out.
-    @Test
-    void anEvictedNode_whoseAnswerIsLost_keepsOnlyAdvisoryLocksUntilItsLeaseEnds() {
-        try (var holder = follower.connect()) {
-            holder.ask("set ha.route = leader");
-            holder.ask(LOCK);
-            nodes.isNetworkSlow = true;
-            nodes.network.losesEnds = true;
-            assertThat(there.ask("begin; " + BUMP)).contains("UPDATE 1");
-
-            assertThat(here.ask(BUMP)).startsWith("UPDATE 1");
-            assertThat(there.ask("commit")).contains("! 40001");
-            assertThat(here.ask(TRY)).startsWith("f");
-            Await.until("the lock is free", () -> here.ask(TRY).startsWith("t"));
-        } finally {
-            nodes.network.losesEnds = false;
-        }
-    }
-
-    private void assertEvictionBehindAHolder() {
-        try (var other = leader.connect()) {
-            other.ask("begin; " + BUMP);
-            var slow = start(there, "begin; " + BUMP);
-            awaitWaiters(1);
-            var healthy = start(here, BUMP);
-            awaitWaiters(2);
-            other.ask("commit");
-
-            assertThat(healthy.join()).startsWith("UPDATE 1");
-            assertThat(slow.join() + there.ask("commit")).contains("! 40001");
-        }
-        assertThat(there.ask("select v from t")).startsWith("3");
+        assertThat(there.ask(BUMP)).startsWith("UPDATE 1");
     }
 
     @Test

@@ -38,11 +38,10 @@ final class LinkedNodes implements LeaderLink.LocalStore, RemoteSessionService.L
     final FaultyNetwork network = new FaultyNetwork();
     final AtomicInteger catchUps = new AtomicInteger();
 
-    /// Volatile, like the next two fields: written by the test.
+    /// Volatile, like the next field: written by the test.
     volatile boolean isFollowerSlow;
 
     volatile boolean isFollowerRefusing;
-    volatile boolean isNetworkSlow;
 
     /// Completes when the leader has applied what is committed now. Volatile: written by the test.
     volatile CompletableFuture<?> backlog = CompletableFuture.completedFuture(true);
@@ -50,7 +49,8 @@ final class LinkedNodes implements LeaderLink.LocalStore, RemoteSessionService.L
     /// Counts the releases that have reached the leader.
     final AtomicInteger releases = new AtomicInteger();
 
-    /// Counts how often the leader has asked whether the follower is slow.
+    /// Counts how often the leader has asked whether the follower is slow, which it does once in
+    /// each tick of a lease.
     final AtomicInteger slowChecks = new AtomicInteger();
 
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
@@ -129,24 +129,9 @@ final class LinkedNodes implements LeaderLink.LocalStore, RemoteSessionService.L
     }
 
     @Override
-    public boolean isImpaired(String member) {
-        return false;
-    }
-
-    @Override
-    public boolean isRemoved(String member) {
-        return false;
-    }
-
-    @Override
     public boolean isSlow(String member) {
         slowChecks.incrementAndGet();
         return isFollowerSlow;
-    }
-
-    @Override
-    public boolean hasSlowNetwork(String member) {
-        return isNetworkSlow;
     }
 
     @Override

@@ -159,14 +159,9 @@ public final class LeaderLocks {
     }
 
     /// See [DelayedWaiters#exist].
-    public boolean delaysOthers(Collection<Owner> ofNode, boolean isBehind, Duration tolerated) {
-        var slow = ofNode.stream().map(one -> one.owner).collect(Collectors.toSet());
-        return DelayedWaiters.exist(table, slow, isBehind, tolerated);
-    }
-
-    /// See [DelayedWaiters#letPass].
-    public void letOthersPass(Collection<Owner> ofNode) {
-        DelayedWaiters.letPass(table, ofNode.stream().map(one -> one.owner).toList());
+    public boolean delaysOthers(Collection<Owner> ofNode, Duration patience) {
+        var owners = ofNode.stream().map(one -> one.owner).collect(Collectors.toSet());
+        return DelayedWaiters.exist(table, owners, patience);
     }
 
     private synchronized void forgetHistory() {
