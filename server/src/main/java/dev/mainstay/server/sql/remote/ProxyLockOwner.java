@@ -5,6 +5,7 @@ import dev.mainstay.sql.txn.lock.LockOwner.LostException;
 import dev.mainstay.sql.txn.lock.LockOwner.Tenure;
 import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.QueuedCommit;
+import dev.mainstay.sql.txn.owner.LeaderLockOwner;
 import dev.mainstay.sql.txn.owner.LeaderLocks;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.Key;
@@ -28,7 +29,7 @@ final class ProxyLockOwner {
     private final ReentrantLock use = new ReentrantLock();
 
     /// Volatile, like the next two: a cancel comes from another thread than the requests.
-    private volatile LeaderLocks.@Nullable Owner owner;
+    private volatile @Nullable LeaderLockOwner owner;
 
     private volatile boolean isCancelled;
     private volatile boolean isOver;
@@ -52,13 +53,13 @@ final class ProxyLockOwner {
     /// Ends the wait for the owner's commit. Volatile: the release may come from another thread.
     private volatile Runnable stopWatching = () -> {};
 
-    /// @param stream see [LeaderLocks.Owner#setStream]
+    /// @param stream see [LeaderLockOwner#setStream]
     ProxyLockOwner(LeaderLocks locks, Object stream) {
         this.stream = stream;
         this.locks = locks;
     }
 
-    LeaderLocks.@Nullable Owner owner() {
+    @Nullable LeaderLockOwner owner() {
         return owner;
     }
 
@@ -79,7 +80,7 @@ final class ProxyLockOwner {
     }
 
     /// Takes over modes of a table from the node's cache, even while a request waits.
-    void inherit(LeaderLocks.Owner cache, Key table, int modes) {
+    void inherit(LeaderLockOwner cache, Key table, int modes) {
         create(() -> cache.newSibling(session)).inherit(table, modes);
     }
 
@@ -88,7 +89,7 @@ final class ProxyLockOwner {
         firstAskedNanos = waitedNanos == 0 ? null : System.nanoTime() - waitedNanos;
     }
 
-    private synchronized LeaderLocks.Owner open() {
+    private synchronized LeaderLockOwner open() {
         if (isOver) {
             throw new LostException();
         }
@@ -98,7 +99,7 @@ final class ProxyLockOwner {
         return current;
     }
 
-    private synchronized LeaderLocks.Owner create(Supplier<LeaderLocks.Owner> creation) {
+    private synchronized LeaderLockOwner create(Supplier<LeaderLockOwner> creation) {
         var current = owner;
         if (current == null) {
             current = creation.get();
@@ -230,7 +231,7 @@ final class ProxyLockOwner {
 
     /// Refuses further requests, waits for the running one, and returns the owner. Call [#cancel]
     /// first.
-    LeaderLocks.@Nullable Owner end() {
+    @Nullable LeaderLockOwner end() {
         assert isCancelled : "a revocation would wait for as long as the owner waits";
         isOver = true;
         stopWatching.run();

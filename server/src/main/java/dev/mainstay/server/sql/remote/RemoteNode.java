@@ -259,7 +259,8 @@ final class RemoteNode {
     private GrantedLease beginLease(LeaseRenewal first) {
         var granted = new GrantedLease(first.lease(), first.member(), service.log(), locks);
         lease = granted;
-        byLease.put(granted.id, this);
+        var other = byLease.put(granted.id, this);
+        assert other == null : "two streams have the lease " + granted.id;
         try {
             leaseWatchers.execute(() -> {
                 boolean isSlow = granted.awaitEnd(leaseWatchers::isShutdown);

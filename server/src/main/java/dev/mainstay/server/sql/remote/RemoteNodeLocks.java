@@ -5,6 +5,7 @@ import dev.mainstay.server.sql.remote.RemoteSessionService.Service;
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.owner.CachedLocks;
+import dev.mainstay.sql.txn.owner.LeaderLockOwner;
 import dev.mainstay.sql.txn.owner.LeaderLocks;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.ByteSink;
@@ -64,7 +65,7 @@ final class RemoteNodeLocks {
         return hasOwners() && service.locks().delaysOthers(owners(), patience);
     }
 
-    private List<LeaderLocks.Owner> owners() {
+    private List<LeaderLockOwner> owners() {
         return proxies.values().stream()
                 .map(ProxyLockOwner::owner)
                 .filter(Objects::nonNull)
@@ -268,7 +269,7 @@ final class RemoteNodeLocks {
     /// Revokes all locks of the other node, whose stream has ended.
     void revoke(@Nullable TxnId lease, Deadline leaseEnd) {
         proxies.values().forEach(ProxyLockOwner::cancel);
-        var owners = new ArrayList<LeaderLocks.Owner>();
+        var owners = new ArrayList<LeaderLockOwner>();
         proxies.values().stream()
                 .map(ProxyLockOwner::end)
                 .filter(Objects::nonNull)

@@ -147,6 +147,13 @@ final class LockQueue {
     }
 
     void add(Owner owner, int modes) {
+        assert !LockRequest.isAdvisory(key) || isFree(owner, LockRequest.conflicts(key, modes))
+                : "the advisory lock "
+                        + key
+                        + " gets the modes "
+                        + modes
+                        + " beside "
+                        + holders.values();
         holders.merge(owner, modes, (a, b) -> a | b);
         granted |= modes;
     }

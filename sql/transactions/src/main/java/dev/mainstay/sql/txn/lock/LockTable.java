@@ -373,9 +373,11 @@ public final class LockTable {
                 leaveQueue(owner.waiting);
             }
             for (var queue : owner.held) {
-                queue.holders.remove(owner);
+                var modes = queue.holders.remove(owner);
+                assert modes != null : "an owner lists " + queue.key + ", but is no holder of it";
                 wake(queue);
             }
+            assert owner.waiting == null : "a released owner waits for " + owner.waiting.request;
             owner.held.clear();
             history.unreserve(owner);
             files = spilled.remove(owner);

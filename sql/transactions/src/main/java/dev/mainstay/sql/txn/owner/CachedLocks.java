@@ -58,18 +58,18 @@ public final class CachedLocks {
     /// The locks of one node in one term. One thread calls its methods, in the order of the node's
     /// messages.
     public final class Cache {
-        private final LeaderLocks.Owner owner;
+        private final LeaderLockOwner owner;
         private final Consumer<Key> recall;
         private final Map<Key, Integer> granted = new HashMap<>();
         private final Set<Key> recalled = new HashSet<>();
 
-        private Cache(LeaderLocks.Owner owner, Consumer<Key> recall) {
+        private Cache(LeaderLockOwner owner, Consumer<Key> recall) {
             this.owner = owner;
             this.recall = recall;
         }
 
         /// Returns the owner that holds the cached locks in the lock table.
-        public LeaderLocks.Owner owner() {
+        public LeaderLockOwner owner() {
             return owner;
         }
 
@@ -90,7 +90,7 @@ public final class CachedLocks {
         }
 
         /// Ends the node's locks on a table. Each transaction that uses them must first get its
-        /// own, by [LeaderLocks.Owner#inherit], and the leader must have applied what the node has
+        /// own, by [LeaderLockOwner#inherit], and the leader must have applied what the node has
         /// committed.
         public void takeBack(Key table) {
             owner.reduceApplied(Map.of(table, 0));
@@ -113,7 +113,7 @@ public final class CachedLocks {
     }
 
     /// @param recall asks the node to return a table's locks, and must not block
-    Cache open(LeaderLocks.Owner owner, Consumer<Key> recall) {
+    Cache open(LeaderLockOwner owner, Consumer<Key> recall) {
         var cache = new Cache(owner, recall);
         change(() -> caches.add(cache));
         return cache;
@@ -126,7 +126,7 @@ public final class CachedLocks {
     /// @param acquire takes the lock in the lock table, with the timeout that is left
     boolean take(
             LockRequest request,
-            LeaderLocks.Owner owner,
+            LeaderLockOwner owner,
             boolean isWaiting,
             long timeoutNanos,
             Runnable check,

@@ -4,7 +4,8 @@
 /// - One owner: [HeldLocks], [PrefetchedLocks], [AssumedLocks], [LockLoss], [SessionLocks],
 ///   [LockKeeper], [LeaderRetry].
 /// - All owners of the node: [LocalLockOwners], [LoadedKeys].
-/// - The leader's side: [CachedLocks], [Annulment].
+/// - The leader's side: [LeaderLockOwner], [LockTerm], [SwitchoverDrain], [CachedLocks],
+///   [Annulment].
 @NullMarked
 package dev.mainstay.sql.txn.owner;
 
