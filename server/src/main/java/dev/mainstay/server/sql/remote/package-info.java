@@ -2,8 +2,8 @@
 /// ask another about its progress and sessions.
 ///
 /// [LeaderLink] is the client, [RemoteSessionService] the server, and [LinkProtocol] the format.
-/// One stream carries all lock requests of a node; when it breaks, the leader frees that node's
-/// locks.
+/// One stream carries all lock requests of a node; when it ends, the leader revokes that node's
+/// locks. [GrantedLease] decides when the leader ends it.
 @NullMarked
 package dev.mainstay.server.sql.remote;
 

@@ -29,7 +29,8 @@ public final class LockLease {
     public static final Duration WAIT_IF_REFUSED = Duration.ofMillis(1_600);
 
     /// A leader's own sessions get no answer while its last renewal is older than this. So none
-    /// confirms a lock after [#WAIT_IF_REFUSED], even if a pause has kept the leader from counting.
+    /// confirms a lock after [#WAIT_IF_REFUSED], even if the leader was paused and has not noticed
+    /// its failed renewals.
     private static final Duration RECENT = Duration.ofMillis(1_250);
 
     private final LongSupplier clock;

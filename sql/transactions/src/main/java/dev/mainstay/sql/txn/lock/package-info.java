@@ -8,6 +8,8 @@
 /// - [EarlyGrants] gives a row to its next writer while its holder has a [QueuedCommit].
 /// - [SpilledOwners] and [SpilledLocks] keep the row locks of large transactions in files.
 /// - [LockHistory] decides which locks a new leader gives back.
+/// - [LockLease] limits how long a node relies on its advisory locks, and [DelayedWaiters] finds
+///   the waiters that a slow node delays.
 ///
 /// `DESIGN.md` in this folder has the invariants, and the reasons for them.
 @NullMarked
