@@ -33,7 +33,8 @@ public interface Peers {
     /// @return empty if `leader` did not respond, or cannot confirm its leadership
     Optional<Boolean> takesPart(Member leader, MemberId who);
 
-    /// How suitable a member is as the next leader.
+    /// A member's answer to a leader that has just been elected with much to apply. Such a leader
+    /// may have just started, and then has no [Standing] of the others.
     ///
     /// @param applied its applied index; a new leader accepts no writes until it has applied the
     ///   rest of the log
@@ -41,11 +42,6 @@ public interface Peers {
 
         /// The fitness of a member that does not respond.
         public static final Fitness UNKNOWN = new Fitness(false, -1);
-
-        /// Returns whether the member has disk space and has applied the log up to `index`.
-        public boolean canLeadFrom(long index) {
-            return !isDiskFull && applied >= 0 && applied >= index;
-        }
     }
 
     /// Asks `member` for its fitness. Blocks for at most the request timeout.

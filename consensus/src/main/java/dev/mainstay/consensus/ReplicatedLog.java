@@ -2,8 +2,8 @@ package dev.mainstay.consensus;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -168,24 +168,15 @@ public interface ReplicatedLog extends AutoCloseable {
         return null;
     }
 
-    /// Transfers leadership to `target`, or to the most advanced voter if `target` is null. Works
-    /// only on the leader. Blocks, and throws with the reason on failure. A transfer that has
+    /// Transfers leadership to `target`, or to the voter that ranks highest if `target` is null.
+    /// Works only on the leader. Blocks, and throws with the reason on failure. A transfer that has
     /// failed has no effect later.
     void transferLeadership(@Nullable MemberId target, Duration timeout)
             throws LogOperationException, InterruptedException;
 
-    /// Sets the voters' priorities for leading, by name; the default is 0. Call this about once a
-    /// second on every member: with each call a leader checks whether a voter of higher priority
-    /// can take over. Returns at once.
-    default void preferLeaders(Map<String, Integer> priorities) {}
-
-    /// Sets the members that are in bad condition. They campaign last, and a leader hands over to
-    /// one of them only on request, or if there is no other successor.
-    default void avoidLeaders(Set<MemberId> members) {}
-
-    /// Names the members whose code is not compiled yet. Among voters of equal priority, a transfer
-    /// without a target prefers the others. Does not block.
-    default void setWarmingUp(Set<MemberId> members) {}
+    /// Sets the voters' standings. They order the candidates in an election, and choose the
+    /// successor of a transfer without a target. Does not block.
+    default void setStandings(List<Standing> standings) {}
 
     /// Adds `add`, then removes `remove`; either may be null. If `remove` does not respond, it is
     /// removed first. An added voter catches up before it votes. Works only on the leader, and

@@ -5,15 +5,11 @@ import dev.mainstay.consensus.LogOperationException;
 import dev.mainstay.consensus.LogOperationException.Kind;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
-import dev.mainstay.consensus.Peers.Fitness;
+import dev.mainstay.consensus.Standing;
 import dev.mainstay.support.Deadline;
 import java.time.Duration;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -25,12 +21,6 @@ final class GroupChanges {
 
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
-
-    /// A voter that is at most this many entries behind the leader keeps up with it.
-    private static final long LAG_ENTRIES_MAX = 100;
-
-    /// A named successor may need this long to apply the entries that it has.
-    private static final long BACKLOG_MILLIS_MAX = 1_000;
 
     /// An offer that is made just before the caller's timeout still gets this long.
     private static final Duration OFFER_MIN = Duration.ofSeconds(1);
@@ -60,12 +50,7 @@ final class GroupChanges {
         default void hasJoined(MemberId replica) {}
     }
 
-    /// Volatile: written by the thread that collects the members' reports.
-    private volatile Set<MemberId> warmingUp = Set.of();
-
     private final Followers followers;
-    private final Function<Member, Fitness> fitness;
-
     private final Duration electionTimeout;
 
     /// The time limit of a transfer. Writes are refused until the transfer completes or this time
@@ -75,10 +60,8 @@ final class GroupChanges {
     /// Held during a transfer.
     private final Object offering = new Object();
 
-    /// @param fitness asks another member for its fitness; may block briefly
-    GroupChanges(Followers followers, Duration electionTimeout, Function<Member, Fitness> fitness) {
+    GroupChanges(Followers followers, Duration electionTimeout) {
         this.followers = followers;
-        this.fitness = fitness;
         this.electionTimeout = electionTimeout;
         this.offerTimeout = electionTimeout.multipliedBy(2);
     }
@@ -93,23 +76,22 @@ final class GroupChanges {
             throws LogOperationException, InterruptedException {
         requireLeader(server);
         var end = Deadline.in(timeout);
-        var to = target == null ? bestSuccessor(server, timeout) : RatisTypes.peerId(target);
-        if (to.equals(server.peerId)) {
+        if (target != null && RatisTypes.peerId(target).equals(server.peerId)) {
             return;
         }
-        if (server.voters().stream().noneMatch(voter -> voter.getId().equals(to))) {
-            throw new LogOperationException(Kind.NO_SUCH_MEMBER, to + " is no voter of the group");
+        if (target != null && !MemberLists.isVoter(server, target)) {
+            throw new LogOperationException(
+                    Kind.NO_SUCH_MEMBER, target + " is no voter of the group");
         }
-        // The offer needs a new connection, and a frozen member would find the offer when it wakes.
-        if (!Deadline.in(shorter(offerTimeout, timeout))
-                .await(POLL_INTERVAL, () -> isAnswering(to) && server.canConnectTo(to))) {
-            throw new LogOperationException(Kind.FAILED, to + " does not answer");
-        }
+        var successor = awaitSuccessor(server, target, timeout);
+        var to = RatisTypes.peerId(successor);
         if (MemberLists.isAnyPreferred(server.voters())) {
             resetPriorities(server, timeout);
         }
         // The successor stores the last entries and its term before it asks for votes.
-        var limit = offerTimeout.plusMillis(4 * followers.syncMillis());
+        long stepMillis =
+                Math.max(followers.syncMillis(), server.standing(successor).backlogMillis());
+        var limit = offerTimeout.plusMillis(4 * stepMillis);
         if (target != null) {
             awaitCaughtUp(server, target, limit, end);
         }
@@ -126,17 +108,44 @@ final class GroupChanges {
         }
     }
 
+    /// Returns `target`, or else the voter that ranks highest, as soon as it answers on a new
+    /// connection. The offer needs such a connection, and a frozen member would find the offer when
+    /// it wakes.
+    private MemberId awaitSuccessor(RatisServer server, @Nullable MemberId target, Duration timeout)
+            throws LogOperationException, InterruptedException {
+        var end = Deadline.in(shorter(offerTimeout, timeout));
+        do {
+            var candidates =
+                    target != null
+                            ? List.of(target)
+                            : Successors.rank(server, followers).stream()
+                                    .map(Standing::member)
+                                    .toList();
+            if (candidates.isEmpty()) {
+                throw new LogOperationException(Kind.NO_SUCH_MEMBER, "there is no other voter");
+            }
+            for (var candidate : candidates) {
+                var peer = RatisTypes.peerId(candidate);
+                if (isAnswering(peer) && server.canConnectTo(peer)) {
+                    return candidate;
+                }
+            }
+        } while (end.sleep(POLL_INTERVAL));
+        throw new LogOperationException(
+                Kind.FAILED,
+                target == null ? "no other voter answers" : target + " does not answer");
+    }
+
     /// Waits, while writes go on, until the successor gets new entries within `round` and has
     /// little left to apply. Otherwise nobody could write until it had caught up.
     private void awaitCaughtUp(RatisServer server, MemberId successor, Duration round, Deadline end)
             throws LogOperationException, InterruptedException {
-        var reports = ApplyBridge.of(server.division()).flowControl();
         do {
             long goal = server.division().getInfo().getLastAppliedIndex();
             BooleanSupplier isClose =
                     () ->
                             followers.matchIndex(successor).value() >= goal
-                                    && reports.backlogMillis(successor) < BACKLOG_MILLIS_MAX;
+                                    && Successors.withLatestBacklog(server, successor).keepsUp();
             boolean isCaughtUp = Deadline.in(round).earlier(end).await(POLL_INTERVAL, isClose);
             requireLeader(server);
             if (isCaughtUp) {
@@ -147,35 +156,16 @@ final class GroupChanges {
                 Kind.TIMED_OUT, successor.name() + " has not caught up with the leader");
     }
 
-    /// Transfers leadership because the local disk is nearly full. Fails if all other disks are as
-    /// full: no member would be a better leader, and each election writes to every disk.
-    void handOverForSpace(RatisServer server, Duration timeout)
-            throws LogOperationException, InterruptedException {
-        requireLeader(server);
-        if (others(server).stream().map(fitness).allMatch(Fitness::isDiskFull)) {
-            throw new LogOperationException(Kind.FAILED, "the other disks are as full");
-        }
-        transfer(server, null, timeout, AT_ONCE);
-    }
-
-    private static List<Member> others(RatisServer server) {
-        return server.voters().stream()
-                .filter(voter -> !voter.getId().equals(server.peerId))
-                .map(RatisTypes::member)
-                .toList();
-    }
-
     /// Returns whether the voter has responded within the last election timeout.
     private boolean isAnswering(RaftPeerId voter) {
         return followers.silentMillis(RatisTypes.memberId(voter)) < electionTimeout.toMillis();
     }
 
-    /// Waits briefly for a response from any of `voters`. A new leader may not have heard from a
-    /// healthy voter yet.
-    private boolean awaitAnswer(List<RaftPeerId> voters, Duration timeout)
-            throws InterruptedException {
+    /// Waits briefly for a response from `voter`. A new leader may not have heard from a healthy
+    /// voter yet.
+    private boolean awaitAnswer(RaftPeerId voter, Duration timeout) throws InterruptedException {
         return Deadline.in(shorter(offerTimeout, timeout))
-                .await(POLL_INTERVAL, () -> voters.stream().anyMatch(this::isAnswering));
+                .await(POLL_INTERVAL, () -> isAnswering(voter));
     }
 
     private static Duration shorter(Duration one, Duration other) {
@@ -255,48 +245,6 @@ final class GroupChanges {
         ask(server, null, TRANSFER_TIMEOUT);
     }
 
-    /// Returns the best successor among the voters that respond and have disk space. Priority
-    /// counts only among those that keep up. The applied index counts next, because a restarted
-    /// member has the whole log long before it can accept a write.
-    private RaftPeerId bestSuccessor(RatisServer server, Duration timeout)
-            throws LogOperationException, InterruptedException {
-        var voters = others(server);
-        if (voters.isEmpty()) {
-            throw new LogOperationException(Kind.NO_SUCH_MEMBER, "there is no other voter");
-        }
-        long keptUp = server.division().getInfo().getLastAppliedIndex() - LAG_ENTRIES_MAX;
-        var said = new HashMap<RaftPeerId, Fitness>();
-        voters.forEach(voter -> said.put(RatisTypes.peerId(voter.id()), fitness.apply(voter)));
-        if (!said.values().stream().allMatch(Fitness::isDiskFull)) {
-            said.values().removeIf(Fitness::isDiskFull);
-        }
-        var others = List.copyOf(said.keySet());
-        if (!awaitAnswer(others, timeout)) {
-            throw new LogOperationException(Kind.FAILED, "no other voter answers");
-        }
-        return others.stream()
-                .max(
-                        Comparator.comparing(this::isAnswering)
-                                .thenComparingInt(id ->
-                                        said.getOrDefault(id, Fitness.UNKNOWN).canLeadFrom(keptUp)
-                                                ? server.priority(RatisTypes.memberId(id))
-                                                : Math.min(
-                                                        -1,
-                                                        server.priority(RatisTypes.memberId(id))))
-                                .thenComparing(id ->
-                                        said.getOrDefault(id, Fitness.UNKNOWN).canLeadFrom(keptUp)
-                                                && !warmingUp.contains(RatisTypes.memberId(id)))
-                                .thenComparingLong(
-                                        id -> said.getOrDefault(id, Fitness.UNKNOWN).applied())
-                                .thenComparing(id -> followers.matchIndex(RatisTypes.memberId(id))))
-                .orElseThrow();
-    }
-
-    /// See [dev.mainstay.consensus.ReplicatedLog#setWarmingUp].
-    void setWarmingUp(Set<MemberId> members) {
-        warmingUp = Set.copyOf(members);
-    }
-
     /// Adds, removes or replaces a voter. If `add` has the id of `remove`, that voter's addresses
     /// change. Calls are serialized, because Ratis' compare-and-set of a configuration ignores
     /// addresses.
@@ -337,7 +285,7 @@ final class GroupChanges {
         }
         var deadline = Deadline.in(timeout);
         var old = RatisTypes.peerId(remove);
-        if (old.equals(server.peerId) || awaitAnswer(List.of(old), timeout)) {
+        if (old.equals(server.peerId) || awaitAnswer(old, timeout)) {
             changeOne(server, add, null, timeout);
             changeOne(server, null, remove, deadline.remaining());
         } else {

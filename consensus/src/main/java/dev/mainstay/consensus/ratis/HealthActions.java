@@ -1,7 +1,6 @@
 package dev.mainstay.consensus.ratis;
 
 import dev.mainstay.consensus.LogOperationException;
-import java.time.Duration;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -11,8 +10,6 @@ import org.slf4j.LoggerFactory;
 final class HealthActions implements HealthMonitor.Actions {
 
     private static final Logger LOG = LoggerFactory.getLogger(HealthActions.class);
-
-    private static final Duration HAND_OVER_TIMEOUT = Duration.ofSeconds(5);
 
     private final RatisServer.Plan plan;
     private final MemberEvents.Host host;
@@ -34,12 +31,6 @@ final class HealthActions implements HealthMonitor.Actions {
     }
 
     @Override
-    public void handOver(String why) {
-        workers.execute(
-                () -> tryTo(why, server -> changes.handOverForSpace(server, HAND_OVER_TIMEOUT)));
-    }
-
-    @Override
     public void shortenLog(boolean mayWrite) {
         if (mayWrite) {
             checkpoints.start();
@@ -55,7 +46,7 @@ final class HealthActions implements HealthMonitor.Actions {
 
     @Override
     public void stepDown(String why) {
-        workers.execute(() -> tryTo(why, changes::stepDown));
+        workers.execute(() -> tryToStepDown(why));
     }
 
     @Override
@@ -63,24 +54,19 @@ final class HealthActions implements HealthMonitor.Actions {
         host.failed(reason, null);
     }
 
-    private void tryTo(String why, Step step) {
+    private void tryToStepDown(String why) {
         var server = host.current();
         if (server == null || !server.division().getInfo().isLeader()) {
             return;
         }
         var self = plan.identity().member();
         try {
-            step.take(server);
+            changes.stepDown(server);
             LOG.warn("{} gave leadership up: {}", self, why);
         } catch (LogOperationException e) {
             LOG.warn("{} could not give leadership up ({}): {}", self, why, e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-    }
-
-    private interface Step {
-
-        void take(RatisServer server) throws LogOperationException, InterruptedException;
     }
 }

@@ -33,13 +33,9 @@ final class HealthMonitor implements AutoCloseable {
     private static final int UNWRITTEN_CHECKS_MAX = 50;
     private static final Duration NEVER = Duration.ofDays(10_000);
     private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(10);
-    private static final long SELDOM_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /// The reactions to bad health. Each call returns at once.
     interface Actions {
-
-        /// Transfers leadership, if this member leads and another one has disk space.
-        void handOver(String why);
 
         /// Purges the log as far as the durable state covers it.
         ///
@@ -86,8 +82,6 @@ final class HealthMonitor implements AutoCloseable {
     private int unwrittenChecks;
 
     // Disk thread only.
-    private long handedOverNanos = System.nanoTime() - AGAIN_NANOS;
-    private long handOverPause = AGAIN_NANOS;
     private long shortenedNanos = System.nanoTime() - AGAIN_NANOS;
 
     HealthMonitor(
@@ -185,19 +179,8 @@ final class HealthMonitor implements AutoCloseable {
         } catch (IOException e) {
             LOG.warn("cannot see the free space of {}: {}", directory, e.toString());
         }
-        if (!isDiskFull()) {
-            handOverPause = AGAIN_NANOS;
-            return;
-        }
         long now = System.nanoTime();
-        if (now - handedOverNanos > handOverPause && isLeading()) {
-            // Back off: the other disks may be as full, and each change of leader delays clients
-            // and restarts the TTL of every lease.
-            handedOverNanos = now;
-            handOverPause = Math.min(2 * handOverPause, SELDOM_NANOS);
-            actions.handOver("its disk is nearly full");
-        }
-        if (now - shortenedNanos > AGAIN_NANOS) {
+        if (isDiskFull() && now - shortenedNanos > AGAIN_NANOS) {
             // With writes refused, nothing else triggers a purge.
             shortenedNanos = now;
             actions.shortenLog(hasRoomToWrite());
@@ -223,8 +206,7 @@ final class HealthMonitor implements AutoCloseable {
         }
         if (ExitUtils.isTerminated()) {
             // Ratis tried to exit the process, which RatisThreads prevents so that we can report
-            // the
-            // reason.
+            // the reason.
             actions.failed("Raft has failed: " + ExitUtils.getFirstExitException());
             return;
         }
@@ -289,7 +271,7 @@ final class HealthMonitor implements AutoCloseable {
                     "nothing was applied to this node's state for {} s: {} entries wait",
                     applyStalledSeconds,
                     committed - applied);
-            stepDown(server, "its state takes nothing");
+            stepDown(server, "it applies no log entries");
         }
     }
 

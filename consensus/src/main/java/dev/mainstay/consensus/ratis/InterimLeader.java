@@ -3,6 +3,7 @@ package dev.mainstay.consensus.ratis;
 import dev.mainstay.consensus.LeadershipOffer;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.Peers.Fitness;
+import dev.mainstay.consensus.Standing.Grade;
 import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.time.Duration;
@@ -78,7 +79,8 @@ final class InterimLeader {
         var pace = new ApplyRate(server);
         while (isPreparing(server, term)) {
             Thread.sleep(electionTimeout.dividedBy(CHECKS));
-            boolean isUnfit = grace.hasPassed() && server.isAvoided(server.peerId);
+            var grade = server.standing(RatisTypes.memberId(server.peerId)).grade();
+            boolean isUnfit = grace.hasPassed() && grade != Grade.GOOD;
             BooleanSupplier isDue =
                     () -> (pace.takesLong() && (!isChosen || grace.hasPassed())) || isUnfit;
             var successor =
@@ -149,30 +151,30 @@ final class InterimLeader {
         return needed.compareTo(electionTimeout.dividedBy(2)) > 0;
     }
 
-    /// Returns the voter that has applied most, if it has the whole log and is far ahead of this
-    /// member; else null. If this member `isUnfit`, a voter in good condition need not be ahead.
+    /// Returns the voter that ranks highest among those that have the whole log and have applied
+    /// far more than this member; else null. If this member `isUnfit`, a good voter need only have
+    /// applied as much.
     private @Nullable RaftPeerId findSuccessor(RatisServer server, boolean isUnfit) {
         if (MemberLists.isAnyPreferred(server.voters())) {
             // This member would not vote for a successor of lower priority.
             return null;
         }
         long last = server.lastIndex();
-        RaftPeerId successor = null;
-        long most = Fitness.UNKNOWN.applied();
-        for (var voter : server.voters()) {
-            var member = RatisTypes.member(voter);
-            if (!voter.getId().equals(server.peerId)
-                    && hasAll(member, last)
-                    && !(isUnfit && server.isAvoided(voter.getId()))) {
+        for (var standing : Successors.rank(server, followers)) {
+            var member = server.membership().find(standing.member()).orElse(null);
+            if (member != null && hasAll(member, last)) {
                 var said = fitness.apply(member);
-                if (!said.isDiskFull() && said.applied() > most) {
-                    successor = voter.getId();
-                    most = said.applied();
+                long left = last - server.division().getInfo().getLastAppliedIndex();
+                int part = isUnfit && standing.grade() == Grade.GOOD ? 1 : PART;
+                if (left > 0
+                        && said.applied() >= 0
+                        && !said.isDiskFull()
+                        && (last - said.applied()) * part <= left) {
+                    return RatisTypes.peerId(member.id());
                 }
             }
         }
-        long left = last - server.division().getInfo().getLastAppliedIndex();
-        return left > 0 && (last - most) * (isUnfit ? 1 : PART) <= left ? successor : null;
+        return null;
     }
 
     private boolean hasAll(Member member, long last) {

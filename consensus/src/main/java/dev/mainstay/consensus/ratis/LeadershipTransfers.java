@@ -5,13 +5,12 @@ import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.Peers;
 import dev.mainstay.support.Deadline;
 import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Hands the leadership to a better leader: the one that an operator names, one with a higher
-/// priority ([LeaderPreference]), or one that has less to apply ([InterimLeader]). Thread-safe.
+/// Hands the leadership to another voter: on request, or because this member was elected with much
+/// to apply ([InterimLeader]). Thread-safe.
 final class LeadershipTransfers {
 
     private final ServerLifecycle lifecycle;
@@ -19,7 +18,6 @@ final class LeadershipTransfers {
     private final GroupChanges changes;
     private final Executor workers;
     private final InterimLeader interimLeader;
-    private final LeaderPreference preference;
 
     /// See [ReplicatedLog#beforeTransfer]. Set once, after the node has started.
     private volatile Supplier<Runnable> preparation = GroupChanges.AT_ONCE;
@@ -36,11 +34,6 @@ final class LeadershipTransfers {
         this.changes = changes;
         this.workers = workers;
         interimLeader = new InterimLeader(events, peers::fitness, electionTimeout);
-        preference =
-                new LeaderPreference(
-                        peers::fitness,
-                        to -> transfer(to, electionTimeout.multipliedBy(5)),
-                        System::nanoTime);
     }
 
     void beforeTransfer(Supplier<Runnable> preparation) {
@@ -69,14 +62,6 @@ final class LeadershipTransfers {
             leases.resumeGrants();
             resumption.run();
         };
-    }
-
-    void prefer(Map<String, Integer> priorities) {
-        var server = lifecycle.current();
-        if (server != null && !lifecycle.isClosing()) {
-            server.setPriorities(priorities);
-            workers.execute(() -> preference.check(server));
-        }
     }
 
     /// Reports that this member has won an election. Returns at once.

@@ -27,14 +27,15 @@ import dev.mainstay.consensus.ReadIndexRounds;
 import dev.mainstay.consensus.ReplayGap;
 import dev.mainstay.consensus.ReplicatedLog;
 import dev.mainstay.consensus.ReplicationThread;
+import dev.mainstay.consensus.Standing;
 import dev.mainstay.consensus.StateMachine;
 import dev.mainstay.consensus.lease.ReadLeaseClock;
 import dev.mainstay.consensus.lease.ReadLeases;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -107,7 +108,7 @@ public final class RatisLog implements ReplicatedLog {
         this.events =
                 new MemberEvents(
                         plan, listener, proposals, rounds, checkpoints, installs, removal, host);
-        this.changes = new GroupChanges(events, timeout, peers::fitness);
+        this.changes = new GroupChanges(events, timeout);
         this.elections = new ElectionTimer(lifecycle::current, timer, workers, timeout);
         this.isolation =
                 new IsolationDetector(events::silentMillis, peers::term, timeout, System::nanoTime);
@@ -398,21 +399,11 @@ public final class RatisLog implements ReplicatedLog {
     }
 
     @Override
-    public void preferLeaders(Map<String, Integer> priorities) {
-        transfers.prefer(priorities);
-    }
-
-    @Override
-    public void avoidLeaders(Set<MemberId> members) {
+    public void setStandings(List<Standing> standings) {
         var server = lifecycle.current();
         if (server != null) {
-            server.setAvoided(members);
+            server.setStandings(standings);
         }
-    }
-
-    @Override
-    public void setWarmingUp(Set<MemberId> members) {
-        changes.setWarmingUp(members);
     }
 
     @Override

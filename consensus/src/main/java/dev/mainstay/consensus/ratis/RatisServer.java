@@ -12,14 +12,12 @@ import dev.mainstay.consensus.Membership;
 import dev.mainstay.consensus.PeerEncryption;
 import dev.mainstay.consensus.Peers;
 import dev.mainstay.consensus.Role;
+import dev.mainstay.consensus.Standing;
 import dev.mainstay.consensus.StateMachine;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.conf.Parameters;
@@ -85,11 +83,8 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
     /// Set before we close the server, so that Ratis' shutdown events are not taken for a failure.
     private volatile boolean isClosing;
 
-    /// The voters' priorities for leading, by name. Written by [RatisLog#preferLeaders].
-    private volatile Map<String, Integer> priorities = Map.of();
-
-    /// The members in bad condition. Written by [RatisLog#avoidLeaders].
-    private volatile Set<MemberId> avoided = Set.of();
+    /// Written by [RatisLog#setStandings].
+    private volatile List<Standing> standings = List.of();
 
     /// The last log index when this server started.
     private final long firstEnd;
@@ -293,40 +288,28 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
                 : NO_SILENCE;
     }
 
-    void setPriorities(Map<String, Integer> byName) {
-        priorities = Map.copyOf(byName);
+    void setStandings(List<Standing> standings) {
+        this.standings = List.copyOf(standings);
     }
 
-    void setAvoided(Set<MemberId> members) {
-        avoided = Set.copyOf(members);
-    }
-
-    boolean isAvoided(RaftPeerId peer) {
-        return avoided.contains(RatisTypes.memberId(peer));
-    }
-
-    /// Returns a member's priority for leading, which is the lowest while it is in bad condition.
-    int priority(MemberId member) {
-        return avoided.contains(member) ? Integer.MIN_VALUE : configuredPriority(member);
-    }
-
-    int configuredPriority(MemberId member) {
-        return priorities.getOrDefault(member.name(), 0);
+    Standing standing(MemberId member) {
+        return standings.stream()
+                .filter(standing -> standing.member().equals(member))
+                .findFirst()
+                .orElseGet(() -> Standing.unmeasured(member));
     }
 
     @Override
     public double turn() {
-        var others =
+        var leader = leaderId();
+        var followers =
                 membership().voters().stream()
                         .map(Member::id)
-                        .filter(id -> !id.equals(self) && !id.equals(leaderId()))
+                        .filter(id -> !id.equals(leader))
+                        .map(this::standing)
                         .toList();
-        var order =
-                Comparator.comparingInt(this::priority)
-                        .reversed()
-                        .thenComparing(MemberId::toString);
-        long before = others.stream().filter(id -> order.compare(id, self) < 0).count();
-        return others.isEmpty() ? 0 : (double) before / others.size();
+        int before = Standing.rank(followers).stream().map(Standing::member).toList().indexOf(self);
+        return before <= 0 ? 0 : (double) before / (followers.size() - 1);
     }
 
     @Override

@@ -11,9 +11,10 @@ import dev.mainstay.consensus.LogPosition;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.Membership;
-import dev.mainstay.consensus.Peers.Fitness;
 import dev.mainstay.consensus.ReadIndex;
 import dev.mainstay.consensus.Role;
+import dev.mainstay.consensus.Standing;
+import dev.mainstay.consensus.Standing.Grade;
 import dev.mainstay.support.Await;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -335,11 +336,7 @@ class MembershipTest {
             var fresh = group.joiner();
             fresh.start();
             var server = Objects.requireNonNull(leader.log().current());
-            var changes =
-                    new GroupChanges(
-                            new AllBut(silent.id()),
-                            Duration.ofMillis(100),
-                            _ -> new Fitness(false, 0));
+            var changes = new GroupChanges(new AllBut(silent.id()), Duration.ofMillis(100));
 
             assertThatThrownBy(() -> changes.change(server, fresh.member(), null, PATIENCE))
                     .hasMessageContaining("2 of 3 members answer, and a majority of 4 is needed");
@@ -352,60 +349,32 @@ class MembershipTest {
     }
 
     @Test
-    void aLeaderWithoutRoomOnItsDisk_stays_whenTheOthersHaveNoneEither() throws Exception {
-        try (var group = LocalGroup.started(root, 2)) {
-            var leader = group.awaitLeader();
-            var server = Objects.requireNonNull(leader.log().current());
-            var all = new AllBut(leader.id());
-            var full = new GroupChanges(all, PATIENCE, _ -> new Fitness(true, 0));
-            var roomy = new GroupChanges(all, PATIENCE, _ -> new Fitness(false, 0));
-
-            assertThatThrownBy(() -> full.handOverForSpace(server, PATIENCE))
-                    .hasMessageContaining("the other disks are as full");
-            assertThat(leader.log().status().isLeader()).isTrue();
-            roomy.handOverForSpace(server, PATIENCE);
-
-            assertThat(group.awaitLeaderOtherThan(leader)).isNotNull();
-        }
-    }
-
-    @Test
-    void theHeir_isWarmOrElseHasAppliedMost_andIsChosenBeforeWritersAreHeldBack() throws Exception {
+    void theVoterThatRanksHighest_isTheSuccessor_andCampaignsFirst() throws Exception {
         try (var group = LocalGroup.started(root, 3)) {
-            for (int round = 0; round < 3; round++) {
-                var leader = group.awaitLeader();
-                var server = Objects.requireNonNull(leader.log().current());
-                var others =
-                        leader.log().membership().voters().stream()
-                                .map(Member::id)
-                                .filter(id -> !id.equals(leader.id()))
-                                .toList();
-                var fit = others.get(round % 2);
-                boolean isCold = round == 2;
-                var steps = new ArrayList<String>();
-                var changes =
-                        new GroupChanges(
-                                new AllBut(leader.id()),
-                                PATIENCE,
-                                member -> {
-                                    steps.add("asked");
-                                    return new Fitness(false, member.id().equals(fit) ? 2 : 1);
-                                });
-                changes.setWarmingUp(isCold ? Set.of(fit) : Set.of());
+            var leader = group.commit("x");
+            var preferred = group.followersOf(leader).getFirst();
+            var good = group.followersOf(leader).getLast();
+            var standings =
+                    List.of(new Standing(preferred.id(), Grade.DEGRADED, "it is slow", 9, true, 0));
+            group.nodes().forEach(node -> node.log().setStandings(standings));
+            var steps = new ArrayList<String>();
+            leader.log()
+                    .beforeTransfer(() -> {
+                        steps.add("held back");
+                        return () -> steps.add("let go");
+                    });
+            assertThat(Objects.requireNonNull(good.log().current()).turn()).isZero();
+            assertThat(Objects.requireNonNull(preferred.log().current()).turn()).isOne();
 
-                changes.transfer(
-                        server,
-                        null,
-                        PATIENCE,
-                        () -> {
-                            steps.add("held back");
-                            return () -> steps.add("let go");
-                        });
+            leader.log().transferLeadership(null, PATIENCE);
 
-                assertThat(group.awaitLeaderOtherThan(leader).id())
-                        .isEqualTo(isCold ? others.getLast() : fit);
-                assertThat(steps).containsExactly("asked", "asked", "held back", "let go");
-            }
+            assertThat(group.awaitLeaderOtherThan(leader)).isEqualTo(good);
+            assertThat(steps).containsExactly("held back", "let go");
+
+            // A member that does not answer is passed over, whatever its standing.
+            leader.stop();
+            good.log().transferLeadership(null, PATIENCE);
+            assertThat(group.awaitLeaderOtherThan(good)).isEqualTo(preferred);
         }
     }
 

@@ -16,14 +16,9 @@ import java.util.Set;
 /// @param problems see [MemberConditions#problems]
 /// @param impaired see [MemberConditions#isImpaired]
 /// @param unreliable see [MemberConditions#isUnreliable]
-/// @param avoided the members that should not become the leader
-record Assessment(
-        List<String> problems,
-        Set<MemberId> impaired,
-        Set<MemberId> unreliable,
-        Set<MemberId> avoided) {
+record Assessment(List<String> problems, Set<MemberId> impaired, Set<MemberId> unreliable) {
 
-    static final Assessment NONE = new Assessment(List.of(), Set.of(), Set.of(), Set.of());
+    static final Assessment NONE = new Assessment(List.of(), Set.of(), Set.of());
 
     /// A fault counts after this time. Two slow syncs show in a report for a shorter time, and so
     /// do the failed connections to a member that has just died or returned.
@@ -33,9 +28,7 @@ record Assessment(
     private static final long HUNG_MILLIS = 5_000;
 
     static Assessment of(Survey survey, FaultAges ages) {
-        var found =
-                new Assessment(
-                        new ArrayList<>(), new HashSet<>(), new HashSet<>(), new HashSet<>());
+        var found = new Assessment(new ArrayList<>(), new HashSet<>(), new HashSet<>());
         survey.reports().keySet().stream()
                 .sorted(Comparator.comparing(MemberId::name))
                 .forEach(member -> found.addMember(member, survey, ages));
@@ -46,7 +39,6 @@ record Assessment(
                         .toList();
         links.forEach(link -> found.addLink(link, survey));
         found.blame(links, survey);
-        found.avoided.addAll(found.unreliable);
         return found;
     }
 
@@ -59,9 +51,6 @@ record Assessment(
         boolean hasSlowDisk = survey.hasSlowDisk(member) && ages.hasLasted(LASTING, member, "disk");
         if (impaired.contains(member) || hasSlowDisk || report.getSyncMillis() >= HUNG_MILLIS) {
             unreliable.add(member);
-        }
-        if (survey.noticeableDelay(member).isPresent()) {
-            avoided.add(member);
         }
         for (var delay : Delay.values()) {
             if (delay.of(report) >= delay.noticeable
@@ -79,9 +68,6 @@ record Assessment(
 
     private void addLink(BrokenLink link, Survey survey) {
         problems.add(link.describe());
-        if (link.port() != Port.RAFT) {
-            avoided.add(link.to());
-        }
         if (link.stopsForwarding() && survey.of(link.to()).getLeading()) {
             impaired.add(link.from());
         }

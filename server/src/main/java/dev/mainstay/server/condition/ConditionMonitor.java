@@ -13,18 +13,17 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /// Measures this member, collects the reports of the others, and acts on them. Each node draws its
 /// own conclusions, so they need neither a leader nor a majority. Thread-safe.
@@ -54,14 +53,13 @@ public final class ConditionMonitor implements MemberConditions, AutoCloseable {
     private final PauseMeter pauses = new PauseMeter();
     private final Map<Member, MemberWatch> watches = new ConcurrentHashMap<>();
     private final List<Supplier<List<String>>> checks = new CopyOnWriteArrayList<>();
-    private final AtomicBoolean isHandingOver = new AtomicBoolean();
+    private final HandoverPolicy handovers;
 
-    /// Used only by [#check], as are the next five fields.
+    /// Used only by [#check], as are the next four fields.
     private final LagMeter lag = new LagMeter();
 
     private final EventLoopMeter loop;
     private final FaultAges ages = new FaultAges();
-    private final HandoverPolicy handovers;
     private long checkedNanos = System.nanoTime();
     private Deadline warningsDue = Deadline.now();
 
@@ -80,6 +78,9 @@ public final class ConditionMonitor implements MemberConditions, AutoCloseable {
 
     /// Volatile: set by the thread that starts the node.
     private volatile BooleanSupplier isWarmingUp = () -> true;
+
+    /// Volatile: written by the job that applies the settings.
+    private volatile Map<String, Integer> priorities = Map.of();
 
     public ConditionMonitor(LocalNode local, PortProbes probes, Duration electionTimeout) {
         this.local = local;
@@ -111,8 +112,10 @@ public final class ConditionMonitor implements MemberConditions, AutoCloseable {
                         .remembering(survey, assessment.impaired(), ages);
         isSelfSlow = isSlowInSurvey(local.id);
         publish(Assessment.of(survey, ages));
-        var due = handovers.check(survey, ages, elapsed);
-        if (due != null && isHandingOver.compareAndSet(false, true)) {
+        var standings = Grading.of(survey, assessment.unreliable(), priorities);
+        local.log.setStandings(standings);
+        var due = handovers.check(survey, standings, ages, elapsed);
+        if (due != null) {
             Thread.ofVirtual().name("handover").start(() -> handOver(due));
         }
     }
@@ -226,15 +229,6 @@ public final class ConditionMonitor implements MemberConditions, AutoCloseable {
     private void publish(Assessment next) {
         var before = assessment;
         assessment = next;
-        local.log.avoidLeaders(next.avoided());
-        var warmingUp = new HashSet<MemberId>();
-        survey.reports()
-                .forEach((member, report) -> {
-                    if (report.getWarmingUp()) {
-                        warmingUp.add(member);
-                    }
-                });
-        local.log.setWarmingUp(warmingUp);
         if (before.unreliable().isEmpty() && !next.unreliable().isEmpty()) {
             LOG.warn("a member is unreliable: {}", String.join("; ", next.problems()));
         } else if (!before.unreliable().isEmpty() && next.unreliable().isEmpty()) {
@@ -245,8 +239,10 @@ public final class ConditionMonitor implements MemberConditions, AutoCloseable {
     private void handOver(HandoverPolicy.Handover due) {
         var successor = due.successor();
         try {
-            local.log.transferLeadership(successor, electionTimeout.multipliedBy(5));
-            LOG.warn("handed the leadership to {}, because {}", successor.name(), due.reason());
+            // Read leases and running transactions get up to two seconds before the transfer.
+            local.log.transferLeadership(successor, electionTimeout.multipliedBy(5).plusSeconds(2));
+            LOG.atLevel(due.isForFault() ? Level.WARN : Level.INFO)
+                    .log("handed the leadership to {}, because {}", successor.name(), due.reason());
         } catch (LogOperationException e) {
             LOG.warn(
                     "offered the leadership to {}, because {}: {}",
@@ -256,7 +252,7 @@ public final class ConditionMonitor implements MemberConditions, AutoCloseable {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } finally {
-            isHandingOver.set(false);
+            handovers.transferEnded();
         }
     }
 
@@ -330,6 +326,11 @@ public final class ConditionMonitor implements MemberConditions, AutoCloseable {
     @Override
     public void reportWarmup(BooleanSupplier isRunning) {
         isWarmingUp = isRunning;
+    }
+
+    @Override
+    public void setLeaderPriorities(Map<String, Integer> byName) {
+        priorities = Map.copyOf(byName);
     }
 
     @Override

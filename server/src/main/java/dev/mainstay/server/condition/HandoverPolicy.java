@@ -1,45 +1,72 @@
 package dev.mainstay.server.condition;
 
+import com.google.common.collect.Comparators;
 import dev.mainstay.consensus.MemberId;
-import dev.mainstay.server.condition.FailedConnection.Port;
-import dev.mainstay.server.condition.Survey.BrokenLink;
+import dev.mainstay.consensus.Standing;
+import dev.mainstay.consensus.Standing.Grade;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Decides when this member gives its leadership to a member that is clearly better. For one
-/// thread.
+/// Decides when this member gives its leadership to a voter that has ranked clearly higher for long
+/// enough. A voter ranks clearly higher if it has a better grade, or if it is good, keeps up and
+/// has a higher priority. Warm-up and backlog only choose among such voters. Thread-safe.
 ///
 /// A leader may be slow only because it carries the load, and then each successor would be slow
-/// too. So when a member is in trouble right after it began to lead, it waits twice as long as the
-/// last time before it hands over.
+/// too. A preferred member may fail whenever it leads. So each handover doubles the waits, unless a
+/// proven leader hands over because of a fault.
+///
+/// | state | the member | goes to | when |
+/// |---|---|---|---|
+/// | `FOLLOWING` | does not lead | `ON_TRIAL` | it leads |
+/// | `ON_TRIAL` | leads; all waits have the backoff | `PROVEN` | it has been good for 10 s |
+/// | | | `HANDING_OVER` | a wait is over |
+/// | | | `FOLLOWING` | it no longer leads |
+/// | `PROVEN` | leads; only a priority waits with the backoff | `HANDING_OVER` | a wait is over |
+/// | | | `FOLLOWING` | it no longer leads |
+/// | `HANDING_OVER` | transfers the leadership | `FOLLOWING` | the transfer has ended, or failed |
 final class HandoverPolicy {
 
-    /// Trouble that begins within this time of an election may come from leading.
-    private static final Duration EARLY = Duration.ofSeconds(10);
+    private enum State {
+        FOLLOWING,
+        ON_TRIAL,
+        PROVEN,
+        HANDING_OVER
+    }
 
-    /// After this time without a handover, the waits are short again.
+    /// A fault that begins within this time of an election may come from leading.
+    private static final Duration TRIAL = Duration.ofSeconds(10);
+
+    /// The wait before a handover to a voter of higher priority.
+    private static final Duration PREFERENCE_WAIT = Duration.ofSeconds(10);
+
+    private static final Duration WAIT_MAX = Duration.ofMinutes(5);
+
+    /// The backoff ends when nobody has ranked clearly higher for this time per doubling.
     private static final Duration MEMORY = Duration.ofMinutes(2);
 
-    private static final int DOUBLINGS_MAX = 7;
+    private static final int DOUBLINGS_MAX = 8;
 
     /// A delay that is noticeable but not serious must last up to this many times longer.
     private static final int MILD_FACTOR = 4;
 
-    private static final String SERIOUS = "serious trouble";
+    private static final String OUTRANKED = "outranked";
 
-    record Handover(MemberId successor, String reason) {}
+    /// @param isForFault false for a handover to a voter of higher priority
+    record Handover(MemberId successor, String reason, boolean isForFault) {}
 
     private final MemberId self;
+
+    /// The wait before a leader with a serious fault hands over.
     private final Duration patience;
 
-    private Duration ledWithoutTrouble = Duration.ZERO;
-    private Duration sinceHandover = Duration.ZERO;
+    private State state = State.FOLLOWING;
+    private Duration ledWell = Duration.ZERO;
+    private Duration calm = Duration.ZERO;
     private int doublings;
+
+    /// Part of the key of each wait, so that the waits begin anew after a handover.
     private int attempts;
 
     HandoverPolicy(MemberId self, Duration electionTimeout) {
@@ -48,112 +75,107 @@ final class HandoverPolicy {
         this.patience = electionTimeout.dividedBy(2).plusSeconds(1);
     }
 
-    /// Returns the handover that is due, or null. Call this in every round, whoever leads.
-    @Nullable Handover check(Survey survey, FaultAges ages, Duration elapsed) {
-        var links = survey.brokenLinks();
-        boolean leads = survey.of(self).getLeading();
-        var unreachable = unreachablePort(survey, links);
-        var reason =
-                unreachable
-                        .map(BrokenLink::describe)
-                        .or(() ->
-                                survey.noticeableDelay(self)
-                                        .map(delay -> delay.describe(self, survey.of(self))));
-        if (!leads || reason.isEmpty()) {
+    /// Returns the handover that is due, or null. Call this in every round, whoever leads, and call
+    /// [#transferEnded] after each handover.
+    synchronized @Nullable Handover check(
+            Survey survey, List<Standing> standings, FaultAges ages, Duration elapsed) {
+        if (state == State.HANDING_OVER) {
+            return null;
+        }
+        var own =
+                standings.stream().filter(it -> it.member().equals(self)).findFirst().orElse(null);
+        if (own == null || !survey.of(self).getLeading()) {
+            follow();
             if (survey.isWorse(self, Delay.SYNC, Delay.SYNC.serious)) {
-                // The time before an election counts, because that trouble cannot come from
-                // leading.
-                var _ = ages.hasLasted(patience, SERIOUS, attempts);
+                // The time before an election counts, because this fault cannot come from leading.
+                var _ = ages.hasLasted(patience, OUTRANKED, attempts);
             }
-            forget(leads, elapsed);
+            passCalmly(elapsed);
             return null;
         }
-        var successor = successor(survey, links, unreachable.isPresent());
-        if (successor == null) {
-            return null;
+        ledWell = own.grade() == Grade.GOOD ? ledWell.plus(elapsed) : ledWell;
+        state = ledWell.compareTo(TRIAL) < 0 ? State.ON_TRIAL : State.PROVEN;
+        var higher =
+                Standing.rank(standings).stream().filter(it -> isClearlyHigher(it, own)).toList();
+        if (higher.isEmpty()) {
+            passCalmly(elapsed);
         }
-        var wait = patience.multipliedBy(1L << doublings);
-        // A leader's network delays every lock and commit several times.
-        boolean isSerious =
-                unreachable.isPresent()
-                        || survey.seriousDelay(self).isPresent()
-                        || survey.hasSlowNetwork(self);
-        boolean isOverdue = ages.hasLasted(prolonged(wait, survey), "trouble", attempts);
-        if (!isOverdue && !(isSerious && ages.hasLasted(wait, SERIOUS, attempts))) {
-            return null;
+        for (var other : higher) {
+            if (other.grade().isBetterThan(own.grade())) {
+                var wait = waitForFault(survey, own);
+                if (ages.hasLasted(
+                        state == State.PROVEN ? wait : withBackoff(wait), OUTRANKED, attempts)) {
+                    return begin(new Handover(other.member(), own.reason(), true));
+                }
+            } else if (ages.hasLasted(
+                    withBackoff(PREFERENCE_WAIT), OUTRANKED, attempts, other.member())) {
+                return begin(
+                        new Handover(other.member(), "its ha.leader_priority is higher", false));
+            }
         }
-        attempts++;
-        if (ledWithoutTrouble.compareTo(EARLY) < 0) {
-            doublings = Math.min(doublings + 1, DOUBLINGS_MAX);
-        }
-        ledWithoutTrouble = Duration.ZERO;
-        sinceHandover = Duration.ZERO;
-        return new Handover(successor, reason.get());
+        return null;
     }
 
-    /// The nearer a step of each commit comes to a serious delay, the shorter is the wait. Writers
-    /// thus get about the same number of slow commits before the handover.
-    private Duration prolonged(Duration wait, Survey survey) {
+    synchronized void transferEnded() {
+        assert state == State.HANDING_OVER : "a transfer has ended in the state " + state;
+        follow();
+    }
+
+    private void follow() {
+        state = State.FOLLOWING;
+        ledWell = Duration.ZERO;
+    }
+
+    private static boolean isClearlyHigher(Standing other, Standing own) {
+        return other.grade().isBetterThan(own.grade())
+                || (other.grade() == Grade.GOOD
+                        && other.keepsUp()
+                        && other.priority() > own.priority());
+    }
+
+    private Handover begin(Handover due) {
+        assert !due.successor.equals(self) : self + " ranks higher than itself: " + due;
+        doublings =
+                due.isForFault && state == State.PROVEN
+                        ? 0
+                        : Math.min(doublings + 1, DOUBLINGS_MAX);
+        attempts++;
+        calm = Duration.ZERO;
+        state = State.HANDING_OVER;
+        return due;
+    }
+
+    private void passCalmly(Duration elapsed) {
+        calm = calm.plus(elapsed);
+        if (calm.compareTo(MEMORY.multipliedBy(doublings)) >= 0) {
+            doublings = 0;
+        }
+    }
+
+    private Duration withBackoff(Duration wait) {
+        return Comparators.min(wait.multipliedBy(1L << doublings), WAIT_MAX);
+    }
+
+    /// Returns how long this leader's fault must last. The nearer a step of each commit comes to a
+    /// serious delay, the shorter is the wait. Writers thus get about the same number of slow
+    /// commits before the handover.
+    private Duration waitForFault(Survey survey, Standing own) {
+        if (survey.of(self).getDiskFull()) {
+            // Writes fail meanwhile.
+            return ConditionMonitor.PAUSE;
+        }
+        // A leader's network delays every lock and commit several times.
+        if (own.grade() == Grade.UNUSABLE
+                || !survey.linksThatStopForwardingTo(self).isEmpty()
+                || survey.seriousDelay(self).isPresent()
+                || survey.hasSlowNetwork(self)) {
+            return patience;
+        }
         long percent =
                 Stream.of(Delay.SYNC, Delay.APPLY)
                         .filter(delay -> survey.isWorse(self, delay, delay.noticeable))
                         .mapToLong(delay -> 100 * delay.of(survey.of(self)) / delay.serious)
                         .sum();
-        return wait.multipliedBy(100).dividedBy(Math.clamp(percent, 100 / MILD_FACTOR, 100));
-    }
-
-    private void forget(boolean leads, Duration elapsed) {
-        ledWithoutTrouble = leads ? ledWithoutTrouble.plus(elapsed) : Duration.ZERO;
-        sinceHandover = sinceHandover.plus(elapsed);
-        if (ledWithoutTrouble.compareTo(EARLY) >= 0
-                || sinceHandover.compareTo(MEMORY.multipliedBy(doublings)) >= 0) {
-            doublings = 0;
-        }
-    }
-
-    /// Finds a port that a leader needs. Nobody calls a leader's Raft port, and a SQL port that one
-    /// other member can reach is taken to work for the clients too.
-    private Optional<BrokenLink> unreachablePort(Survey survey, List<BrokenLink> links) {
-        var own = links.stream().filter(link -> link.to().equals(self)).toList();
-        var sql = own.stream().filter(link -> link.port() == Port.SQL).toList();
-        return !sql.isEmpty() && sql.size() == survey.servingVoters().size() - 1
-                ? Optional.of(sql.getFirst())
-                : own.stream().filter(BrokenLink::stopsForwarding).findFirst();
-    }
-
-    /// @param isUnreachable whether the successor must have fewer broken links than this leader
-    private @Nullable MemberId successor(
-            Survey survey, List<BrokenLink> links, boolean isUnreachable) {
-        Function<MemberId, Long> obstacles =
-                member ->
-                        links.stream()
-                                // A leader calls the Raft ports of the others, and is called on its
-                                // other ports.
-                                .filter(link ->
-                                        member.equals(
-                                                link.port() == Port.RAFT ? link.from() : link.to()))
-                                .count();
-        long most = obstacles.apply(self) - (isUnreachable ? 1 : 0);
-        return survey.servingVoters().stream()
-                .filter(voter -> !voter.equals(self) && obstacles.apply(voter) <= most)
-                .filter(voter ->
-                        survey.noticeableDelay(voter).isEmpty() && !survey.of(voter).getDiskFull())
-                .filter(voter -> links.stream().noneMatch(link -> rulesOut(link, voter)))
-                .min(
-                        Comparator.comparing(obstacles)
-                                .thenComparingLong(voter ->
-                                        links.stream().filter(link -> link.involves(voter)).count())
-                                .thenComparingLong(voter ->
-                                        survey.of(voter).getLagMillis()
-                                                + survey.of(voter).getSyncMillis()))
-                .orElse(null);
-    }
-
-    /// A successor must get this leader's offer, and gRPC must work between it and the other
-    /// followers.
-    private boolean rulesOut(BrokenLink link, MemberId successor) {
-        return link.port() == Port.RAFT
-                ? link.from().equals(self) && link.to().equals(successor)
-                : link.stopsForwarding() && link.involves(successor) && !link.involves(self);
+        return patience.multipliedBy(100).dividedBy(Math.clamp(percent, 100 / MILD_FACTOR, 100));
     }
 }

@@ -163,11 +163,7 @@ final class MemberWatch implements AutoCloseable {
 
         @Override
         public void run() {
-            var last = received;
-            // A member of release 0.4 would warn of an unknown request on its Raft port.
-            boolean isOld =
-                    last != null && last.report.equals(ConditionReport.getDefaultInstance());
-            if (isOld || !isWanted.getAsBoolean()) {
+            if (!isWanted.getAsBoolean()) {
                 failures.remove(port);
             } else if (due.hasPassed()
                     || failures.containsKey(port)

@@ -85,9 +85,6 @@ public record PortProbes(
                     .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
                     .read(ConditionRequest.newBuilder().setMember(member.id().number()).build());
         } catch (StatusRuntimeException e) {
-            if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
-                return ConditionReport.getDefaultInstance();
-            }
             throw new IOException(reason(e), e);
         }
     }

@@ -74,11 +74,10 @@ record Survey(List<MemberId> voters, Map<MemberId, ConditionReport> reports) {
         return new Survey(voters, all);
     }
 
-    /// Returns the least delay that a majority of the voters achieves, if a majority reports. A
-    /// member of release 0.4 may be as slow as any other.
+    /// Returns the least delay that a majority of the voters achieves, if a majority reports.
     private Optional<Long> ofMajority(Delay delay) {
         return voters.stream()
-                .filter(voter -> !of(voter).equals(ConditionReport.getDefaultInstance()))
+                .filter(reports::containsKey)
                 .map(voter -> delay.of(of(voter)))
                 .sorted()
                 .skip(voters.size() / 2)
@@ -140,6 +139,12 @@ record Survey(List<MemberId> voters, Map<MemberId, ConditionReport> reports) {
 
     List<MemberId> servingVoters() {
         return voters.stream().filter(voter -> of(voter).getServing()).toList();
+    }
+
+    List<BrokenLink> linksThatStopForwardingTo(MemberId member) {
+        return brokenLinks().stream()
+                .filter(link -> link.to().equals(member) && link.stopsForwarding())
+                .toList();
     }
 
     List<BrokenLink> brokenLinks() {

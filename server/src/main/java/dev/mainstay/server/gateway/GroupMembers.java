@@ -228,11 +228,6 @@ public final class GroupMembers implements Members {
     }
 
     @Override
-    public void preferLeaders(Map<String, Integer> priorities) {
-        log.preferLeaders(priorities);
-    }
-
-    @Override
     public void setLeaseMode(LeaseMode mode) {
         log.setLeaseMode(mode);
     }

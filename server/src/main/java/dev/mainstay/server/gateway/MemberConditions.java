@@ -4,6 +4,7 @@ import com.google.common.collect.Comparators;
 import dev.mainstay.consensus.MemberId;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -27,8 +28,7 @@ public interface MemberConditions {
         return false;
     }
 
-    /// Returns whether `member` has reported in the last two seconds that it serves clients. A
-    /// member of release 0.4 reports nothing.
+    /// Returns whether `member` has reported in the last two seconds that it serves clients.
     default boolean isServing(MemberId member) {
         return false;
     }
@@ -86,6 +86,9 @@ public interface MemberConditions {
     /// Adds a check of this node, which runs every second and must not block. It returns warnings
     /// that `ha.health` shows on every member, each after this node's name.
     default void addCheck(Supplier<List<String>> warnings) {}
+
+    /// Sets each voter's `ha.leader_priority`, by the voter's name.
+    default void setLeaderPriorities(Map<String, Integer> byName) {}
 
     /// Sets how this node knows that its warm-up has not ended, which it tells the other members.
     default void reportWarmup(BooleanSupplier isRunning) {}

@@ -9,7 +9,6 @@ import dev.mainstay.consensus.ReplicationThread;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Lists and changes the group's members, from any node. All methods but [#list] block.
@@ -37,9 +36,6 @@ public interface Members {
 
     void transferLeadership(@Nullable MemberId target, Duration timeout)
             throws LogOperationException, InterruptedException;
-
-    /// See [dev.mainstay.consensus.ReplicatedLog#preferLeaders]. Does not block.
-    default void preferLeaders(Map<String, Integer> priorities) {}
 
     /// See [dev.mainstay.consensus.ReplicatedLog#setLeaseMode]. Does not block.
     default void setLeaseMode(LeaseMode mode) {}

@@ -178,7 +178,7 @@ final class SqlUpkeep implements AutoCloseable {
     }
 
     private void applySettings(Archiver archiver) {
-        gateway.members().preferLeaders(leaderPriorities());
+        gateway.conditions().setLeaderPriorities(leaderPriorities());
         if (!gateway.isStarting()) {
             gateway.limitInflightBytes(sessions.setting("ha.max_inflight_bytes"));
             gateway.members().setLeaseMode(leaseMode());

@@ -39,12 +39,11 @@ class AssessmentTest {
     }
 
     @Test
-    void aVoterBehindASlowNetwork_isNamedAndAvoided_unlessItsOwnThreadsAreTheCause() {
+    void aVoterBehindASlowNetwork_isNamed_unlessItsOwnThreadsAreTheCause() {
         reports.of(N0).setNetworkMillis(300);
         var found = after(5);
         assertThat(found.problems())
                 .containsExactly("n0 needs 0.3 s longer than usual to reach the other members");
-        assertThat(found.avoided()).containsExactly(N0);
         assertThat(found.unreliable()).isEmpty();
 
         reports.of(N0).setQueueMillis(100);
@@ -100,9 +99,9 @@ class AssessmentTest {
     }
 
     @Test
-    void theFirstUpgradedMember_isComparedWithNobody() {
-        reports.of(N0).clear();
-        reports.of(N1).clear();
+    void theOnlyMemberThatAnswers_isComparedWithNobody() {
+        reports.kill(N0);
+        reports.kill(N1);
         reports.of(N2).setSyncMillis(600);
 
         assertThat(after(5).unreliable()).isEmpty();

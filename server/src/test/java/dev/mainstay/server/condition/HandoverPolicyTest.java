@@ -9,7 +9,9 @@ import dev.mainstay.consensus.MemberId;
 import dev.mainstay.server.condition.FailedConnection.Port;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /// When the leader n0 hands over, and to whom.
@@ -18,6 +20,7 @@ class HandoverPolicyTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 
     private final Reports reports = new Reports();
+    private final Map<String, Integer> priorities = new HashMap<>();
     private final FaultAges ages = new FaultAges();
     private final HandoverPolicy policy = new HandoverPolicy(N0, SECOND);
 
@@ -25,9 +28,13 @@ class HandoverPolicyTest {
         var successors = new ArrayList<MemberId>();
         for (int i = 0; i < seconds; i++) {
             ages.advance(SECOND);
-            var due = policy.check(reports.survey(), ages, SECOND);
+            var survey = reports.survey();
+            var standings =
+                    Grading.of(survey, Assessment.of(survey, ages).unreliable(), priorities);
+            var due = policy.check(survey, standings, ages, SECOND);
             if (due != null) {
                 successors.add(due.successor());
+                policy.transferEnded();
             }
         }
         return successors;
@@ -46,6 +53,56 @@ class HandoverPolicyTest {
         reports.of(N1).setLagMillis(400);
 
         assertThat(successorsIn(3)).containsExactly(N2);
+    }
+
+    @Test
+    void aSlowLeader_handsOverByPriority_andThenByWarmUp() {
+        reports.of(N0).setSyncMillis(1_500);
+        reports.of(N1).setWarmingUp(true);
+        assertThat(successorsIn(3)).containsExactly(N2);
+
+        priorities.put("n1", 1);
+        assertThat(successorsIn(4)).containsExactly(N1);
+    }
+
+    @Test
+    void theHighestPriority_getsTheLeadership_onceItHasKeptUpWithDiskSpace() {
+        reports.of(N0).setWarmingUp(true);
+        assertThat(successorsIn(60)).as("equal priorities").isEmpty();
+
+        priorities.put("n2", 2);
+        assertThat(successorsIn(9)).isEmpty();
+        reports.of(N2).setLagMillis(1_500);
+        assertThat(successorsIn(20)).isEmpty();
+        reports.of(N2).setLagMillis(0).setDiskFull(true);
+        assertThat(successorsIn(20)).isEmpty();
+        reports.of(N2).setDiskFull(false).setServing(false);
+        assertThat(successorsIn(20)).isEmpty();
+
+        priorities.put("n1", 1);
+        reports.of(N2).setServing(true);
+        assertThat(successorsIn(10)).isEmpty();
+        assertThat(successorsIn(1)).containsExactly(N2);
+        assertThat(successorsIn(20)).as("the wait has doubled").isEmpty();
+        assertThat(successorsIn(1)).containsExactly(N2);
+    }
+
+    @Test
+    void theBackoffOfAPriority_doesNotKeepAProvenLeaderWithAFault() {
+        priorities.put("n2", 1);
+        assertThat(successorsIn(100)).hasSize(3);
+
+        reports.of(N0).setSyncMillis(1_500);
+        assertThat(successorsIn(3)).containsExactly(N2);
+    }
+
+    @Test
+    void aLeaderWithAFullDisk_handsOver_evenToASlowVoter_butNotToAFullOne() {
+        Reports.ALL.forEach(id -> reports.of(id).setDiskFull(true));
+        assertThat(successorsIn(100)).isEmpty();
+
+        reports.of(N2).setDiskFull(false).setSyncMillis(1_500);
+        assertThat(successorsIn(2)).containsExactly(N2);
     }
 
     @Test
