@@ -88,10 +88,7 @@ final class GroupChanges {
         if (MemberLists.isAnyPreferred(server.voters())) {
             resetPriorities(server, timeout);
         }
-        // The successor stores the last entries and its term before it asks for votes.
-        long stepMillis =
-                Math.max(followers.syncMillis(), server.standing(successor).backlogMillis());
-        var limit = offerTimeout.plusMillis(4 * stepMillis);
+        var limit = electionLimit(server, successor);
         if (target != null) {
             awaitCaughtUp(server, target, limit, end);
         }
@@ -106,6 +103,13 @@ final class GroupChanges {
         } finally {
             resumption.run();
         }
+    }
+
+    /// Returns how long `successor` may need to get elected. It stores the last entries and its
+    /// term before it asks for votes.
+    private Duration electionLimit(RatisServer server, MemberId successor) {
+        long millis = Math.max(followers.syncMillis(), server.standing(successor).backlogMillis());
+        return offerTimeout.plusMillis(4 * millis);
     }
 
     /// Returns `target`, or else the voter that ranks highest, as soon as it answers on a new
@@ -187,7 +191,7 @@ final class GroupChanges {
                             ? followers.matchIndex(RatisTypes.memberId(to)).value() >= last
                             : String.valueOf(e.getMessage()).contains(OFFER_FAILED);
             if (isOpen) {
-                withdrawOffer(server, term);
+                withdrawOffer(server, term, electionLimit(server, RatisTypes.memberId(to)));
             }
             if (!RatisTypes.memberId(to).equals(server.leaderId())) {
                 throw e;
@@ -195,19 +199,19 @@ final class GroupChanges {
         }
     }
 
-    /// Ends the term in which an offer was made, and waits briefly for the next leader.
+    /// Ends the term in which an offer was made, and waits for the next leader.
     ///
     /// An offer lets its receiver campaign for the next term without a pre-vote, however late the
     /// offer arrives or the receiver's disk stores that term. No message can take an offer back.
     /// But once another member has won that term, the offer deposes nobody.
-    private void withdrawOffer(RatisServer server, long term)
+    private void withdrawOffer(RatisServer server, long term, Duration timeout)
             throws LogOperationException, InterruptedException {
         if (server.term() == term && server.division().getInfo().isLeader()) {
             stepDown(server);
             server.campaignAgain(term);
         }
         var _ =
-                Deadline.in(offerTimeout)
+                Deadline.in(timeout)
                         .await(
                                 POLL_INTERVAL,
                                 () -> server.term() > term && server.leaderId() != null);
