@@ -1,8 +1,7 @@
 /// What every module needs for waiting: a [Deadline] ends a wait, and a [Backoff] spaces its
-/// attempts. A [ThreadOwner] starts and ends the threads of a node, and a [BoundedCall] bounds a
-/// call that may hang. [LsnText] and [MessageDigests] serve both the engine and the server. The
-/// module's test jar holds the support that all tests share. Tests can end a node at a
-/// [CrashPoint], and cut it off with a [NetworkPartition].
+/// attempts. [LsnText] and [MessageDigests] serve both the engine and the server. The module's test
+/// jar holds the support that all tests share. Tests can end a node at a [CrashPoint], and cut it
+/// off with a [NetworkPartition].
 @NullMarked
 package dev.mainstay.support;
 

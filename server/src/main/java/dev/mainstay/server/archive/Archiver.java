@@ -5,23 +5,20 @@ import dev.mainstay.consensus.EntrySource;
 import dev.mainstay.consensus.LogHolds;
 import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.consensus.ReplicatedLog;
-import dev.mainstay.server.archive.store.TransferMonitor;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.group.ArchiveFork;
 import dev.mainstay.sql.service.ArchiveService;
 import dev.mainstay.support.Deadline;
-import dev.mainstay.support.ThreadOwner;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,10 +44,6 @@ public final class Archiver implements AutoCloseable {
     /// A former leader flushes for this long, because its successor may stop without a majority.
     private static final Duration RECENT_LEADERSHIP = Duration.ofMinutes(1);
 
-    private static final Duration PAUSE = Duration.ofMillis(100);
-    private static final Duration LONG_PAUSE = Duration.ofMillis(500);
-
-    private final ThreadOwner threads = ThreadOwner.current();
     private final Gateway gateway;
     private final ReplicatedLog log;
     private final EntrySource entries;
@@ -71,13 +64,11 @@ public final class Archiver implements AutoCloseable {
     /// Volatile: written by [#noteLeadership].
     private volatile Deadline flushesUntil = Deadline.now();
 
-    /// Volatile: written by the thread that stops the node.
-    private volatile boolean isClosed;
+    /// Guarded by this object's monitor.
+    private boolean isClosed;
 
-    /// When each task counts as stalled, unless it makes progress before.
-    private final Map<ArchiveTask, Deadline> stalls = new ConcurrentHashMap<>();
-
-    private record Workers(MemberArchiver member, LeaderArchiver leader) {}
+    private record Workers(
+            MemberArchiver member, LeaderArchiver leader, List<ArchiveThread> threads) {}
 
     /// @param entries those of `log`, and those that this node pulled before a promotion
     public Archiver(
@@ -166,37 +157,23 @@ public final class Archiver implements AutoCloseable {
         }
     }
 
-    private void start() {
+    private synchronized void start() {
+        if (isClosed) {
+            return;
+        }
         var member = new MemberArchiver(gateway, log, state, config);
         var leader = new LeaderArchiver(gateway, log, entries, state, config.archive());
-        var verifier = new ScheduledVerifier(gateway, state, config);
-        threads.start("archive-member", () -> repeat(member));
-        threads.start("archive-leader", () -> repeat(leader));
-        threads.start("archive-verifier", () -> repeat(verifier));
-        workers = new Workers(member, leader);
-    }
-
-    /// Repeats a task until the node stops. No failure of the task ends the node.
-    private void repeat(ArchiveTask task) {
-        TransferMonitor monitor =
-                _ -> {
-                    stalls.put(task, Deadline.in(STALL));
-                    if (isClosed) {
-                        throw new InterruptedIOException("the node stops");
-                    }
-                };
-        while (!isClosed) {
-            try {
-                monitor.transferred(0);
-                task.step(Objects.requireNonNull(settings), monitor);
-            } catch (IOException | RuntimeException e) {
-                // The task reports the archive's failures. This one is the cluster's own.
-                LOG.debug("the archiver tries again", e);
-                LockSupport.parkNanos(LONG_PAUSE.toNanos());
-            }
-            LockSupport.parkNanos((task.isIdle() ? LONG_PAUSE : PAUSE).toNanos());
-        }
-        task.disconnect();
+        Supplier<ArchiveSettings> current = () -> Objects.requireNonNull(settings);
+        var threads =
+                List.of(
+                        new ArchiveThread("archive-member", member, current),
+                        new ArchiveThread("archive-leader", leader, current),
+                        new ArchiveThread(
+                                "archive-verifier",
+                                new ScheduledVerifier(gateway, state, config),
+                                current));
+        threads.forEach(ArchiveThread::start);
+        workers = new Workers(member, leader, threads);
     }
 
     private void publishReport(ArchiveStatus status) throws IOException {
@@ -205,7 +182,7 @@ public final class Archiver implements AutoCloseable {
             return;
         }
         var report = running.member.report(status.timeline());
-        if (stalls.values().stream().anyMatch(Deadline::hasPassed)) {
+        if (running.threads.stream().anyMatch(thread -> thread.silence().compareTo(STALL) > 0)) {
             report =
                     report.withAccess("it has not answered for " + STALL.toSeconds() + " s", false);
         }
@@ -259,10 +236,16 @@ public final class Archiver implements AutoCloseable {
         }
     }
 
-    /// Makes the tasks end at their next progress, without an interrupt, which would close files of
-    /// the Raft log under them.
     @Override
-    public void close() {
+    public synchronized void close() {
         isClosed = true;
+        var running = workers;
+        try {
+            for (var thread : running == null ? List.<ArchiveThread>of() : running.threads) {
+                thread.stop();
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

@@ -10,11 +10,11 @@ import dev.mainstay.server.config.ArchiveAccess;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.group.ArchivePrimary;
 import dev.mainstay.support.Deadline;
-import dev.mainstay.support.ThreadOwner;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +30,6 @@ final class LeaderArchiver implements ArchiveTask {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderArchiver.class);
     private static final Duration BACKOFF_MAX = Duration.ofSeconds(10);
 
-    private final ThreadOwner threads = ThreadOwner.current();
     private final Gateway gateway;
     private final ReplicatedLog log;
     private final EntrySource entries;
@@ -78,13 +77,11 @@ final class LeaderArchiver implements ArchiveTask {
                     }
                 };
         var work =
-                threads.call(
-                        "archive-flush",
-                        () -> {
-                            shipRest(!settings.url().equals(state.status().url()), monitor);
-                            return true;
-                        });
-
+                new FutureTask<Boolean>(() -> {
+                    shipRest(!settings.url().equals(state.status().url()), monitor);
+                    return true;
+                });
+        Thread.ofPlatform().daemon().name("archive-flush").start(work);
         try {
             return work.get(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException | TimeoutException e) {

@@ -13,7 +13,6 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.error.WaitEvent;
 import dev.mainstay.sql.plan.Statistics;
 import dev.mainstay.sql.service.ArchiveService;
-import dev.mainstay.support.BoundedCall;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -21,6 +20,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,6 @@ import org.jspecify.annotations.Nullable;
 /// Implements SQL's view of the archive. Thread-safe.
 final class NodeArchiveService implements ArchiveService {
     private static final long EPOCH_MICROS = 946_684_800_000_000L;
-    private static final String SILENT = "it does not answer";
     private static final Duration LISTING_MAX = Duration.ofSeconds(30);
 
     /// Every other ALTER SYSTEM waits meanwhile.
@@ -105,7 +105,7 @@ final class NodeArchiveService implements ArchiveService {
         try {
             var directory = Path.of(path);
             var _ =
-                    call(
+                    await(
                             () -> {
                                 ArchiveFiles.checkDirectory(directory);
                                 return directory;
@@ -133,22 +133,31 @@ final class NodeArchiveService implements ArchiveService {
     @Override
     public List<Window> windows() throws IOException {
         var status = state.status();
-        return status.isOpen() ? call(() -> list(status), LISTING_MAX) : List.of();
+        return status.isOpen() ? await(() -> list(status), LISTING_MAX) : List.of();
     }
 
     /// Reads the archive on a thread of its own, so that the statement can be canceled.
-    private <T> T call(Callable<T> read, Duration timeout) throws IOException {
+    private <T> T await(Callable<T> read, Duration timeout) throws IOException {
+        var listing =
+                new FutureTask<>(() -> {
+                    try {
+                        return read.call();
+                    } finally {
+                        listings.release();
+                    }
+                });
         var wait = ClusterWait.of(WaitEvent.EXTERNAL_REPLY, timeout);
-        if (!wait.until(nanos -> listings.tryAcquire(nanos, TimeUnit.NANOSECONDS))) {
-            throw new IOException(SILENT);
+        if (wait.until(nanos -> listings.tryAcquire(nanos, TimeUnit.NANOSECONDS))) {
+            Thread.ofPlatform().daemon().name("archive-listing").start(listing);
+            if (wait.untilDone(listing)) {
+                if (listing.state() == Future.State.SUCCESS) {
+                    return listing.resultNow();
+                }
+                var failure = listing.exceptionNow();
+                throw new IOException(ArchiveTask.describe(failure), failure);
+            }
         }
-        var call = BoundedCall.start(SILENT, read);
-        var _ = wait.untilDone(call.result().whenComplete((_, _) -> listings.release()));
-        try {
-            return call.await(Duration.ZERO);
-        } catch (IOException e) {
-            throw new IOException(ArchiveTask.describe(e), e);
-        }
+        throw new IOException("it does not answer");
     }
 
     private List<Window> list(ArchiveStatus status) throws IOException {

@@ -63,7 +63,7 @@ public final class ArchiveReader implements EntrySource, AutoCloseable {
     public static ArchiveReader open(
             String url, ArchiveAccess access, @Nullable String timeline, String reached)
             throws IOException {
-        var files = ArchiveFiles.open(url, access);
+        var files = ArchiveFiles.openWithTimeout(url, access);
         try {
             var chosen = FollowedTimeline.choose(TimelineTree.read(files), timeline, reached);
             checkAccess(chosen.timeline().folder());

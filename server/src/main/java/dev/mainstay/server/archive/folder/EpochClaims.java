@@ -1,12 +1,8 @@
 package dev.mainstay.server.archive.folder;
 
-import dev.mainstay.consensus.ThreadPriority;
 import dev.mainstay.server.archive.store.ArchiveFiles;
-import dev.mainstay.server.config.ArchiveAccess;
 import dev.mainstay.server.group.Epochs;
-import dev.mainstay.support.BoundedCall;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -21,29 +17,6 @@ import java.util.Optional;
 public record EpochClaims(ArchiveFiles files, long cluster, Epochs own) {
 
     private static final String FOLDER = "epochs";
-
-    /// How long the caller of [#call] waits for a decision.
-    public static final Duration TIMEOUT = Duration.ofSeconds(10);
-
-    /// One use of the claims.
-    public interface Work<T> {
-        T run(EpochClaims claims) throws IOException;
-    }
-
-    /// Starts one use of an archive's claims. The archive may have been lost with its site.
-    public static <T> BoundedCall<T> call(
-            String url, ArchiveAccess access, long cluster, Epochs own, Work<T> work) {
-        return BoundedCall.start(
-                url + " does not answer",
-                () -> {
-                    // A promotion and a node's start wait for this while clients retry their
-                    // logins.
-                    ThreadPriority.tryRaise();
-                    try (var files = ArchiveFiles.open(url, access)) {
-                        return work.run(new EpochClaims(files, cluster, own));
-                    }
-                });
-    }
 
     /// Which successors of a cluster's own epoch keep the cluster from claiming the next.
     public enum YieldTo {

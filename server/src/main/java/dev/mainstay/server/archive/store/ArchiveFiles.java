@@ -7,7 +7,6 @@ import com.google.common.hash.Funnels;
 import com.google.common.hash.Hashing;
 import dev.mainstay.server.config.ArchiveAccess;
 import dev.mainstay.sql.setting.ArchiveUrl;
-import dev.mainstay.support.BoundedCall;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.File;
@@ -18,12 +17,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The files of an archive: compressed with Zstandard, checksummed, and encrypted if the node has a
@@ -41,10 +40,7 @@ public final class ArchiveFiles implements AutoCloseable {
     /// So many of a hash's 64 digits depend only on the content.
     private static final int CONTENT_DIGITS = 48;
 
-    private static final Duration MOUNT_TIMEOUT = Duration.ofSeconds(30);
-
-    /// Far above the limits of S3's client, which end a call first.
-    private static final Duration S3_TIMEOUT = Duration.ofHours(1);
+    private static final int MOUNT_TIMEOUT_SECONDS = 30;
 
     private final ArchiveUrl url;
     private final ObjectStore store;
@@ -73,7 +69,18 @@ public final class ArchiveFiles implements AutoCloseable {
 
     /// Prepares the access to an archive, without contacting it.
     public static ArchiveFiles open(String url, ArchiveAccess access) throws IOException {
+        return open(url, access, DirectoryStore::new);
+    }
 
+    /// Like [#open], and a directory's reads fail if its mount hangs.
+    public static ArchiveFiles openWithTimeout(String url, ArchiveAccess access)
+            throws IOException {
+        return open(url, access, root -> new TimedDirectoryStore(root, MOUNT_TIMEOUT_SECONDS));
+    }
+
+    private static ArchiveFiles open(
+            String url, ArchiveAccess access, Function<Path, ObjectStore> directory)
+            throws IOException {
         ArchiveUrl parsed;
         try {
             parsed = ArchiveUrl.parse(url);
@@ -81,23 +88,11 @@ public final class ArchiveFiles implements AutoCloseable {
             throw new IOException(e.getMessage(), e);
         }
         loadCompression();
-        var keyFile = access.keyFile();
-        var key =
-                keyFile == null
-                        ? null
-                        : BoundedCall.start(
-                                        keyFile + " does not answer",
-                                        () -> ArchiveKey.read(keyFile))
-                                .await(MOUNT_TIMEOUT);
+        var key = access.keyFile() == null ? null : ArchiveKey.read(access.keyFile());
         var store =
                 parsed.bucket() == null
-                        ? BoundedStore.ofDirectory(Path.of(parsed.path()), MOUNT_TIMEOUT)
-                        : new BoundedStore(
-                                S3Store.open(
-                                        parsed.bucket(), parsed.path(), access, System.getenv()),
-                                parsed.toString(),
-                                S3_TIMEOUT,
-                                () -> 0);
+                        ? directory.apply(Path.of(parsed.path()))
+                        : S3Store.open(parsed.bucket(), parsed.path(), access, System.getenv());
         return new ArchiveFiles(parsed, store, key);
     }
 

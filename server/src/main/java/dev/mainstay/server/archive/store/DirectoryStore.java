@@ -1,6 +1,7 @@
 package dev.mainstay.server.archive.store;
 
 import dev.mainstay.consensus.DurableFiles;
+import dev.mainstay.support.BlockOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -18,43 +19,34 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicLong;
 
 /// An [ObjectStore] in a directory. A file is written under a temporary name, synced, and renamed.
 ///
 /// A directory that is missing may be mistyped or not mounted, and files written in its place would
 /// be lost with this host. So only a file directly in a top folder creates that folder and the
 /// root, but never the root's parent, and only after [MountTable] has judged the path.
-final class DirectoryStore implements ObjectStore {
+sealed class DirectoryStore implements ObjectStore permits TimedDirectoryStore {
     /// The folder of unfinished files, within each top folder.
     private static final String UNFINISHED = "tmp";
 
     private final Path root;
-    private final AtomicLong filesSeen = new AtomicLong();
 
     DirectoryStore(Path root) {
         this.root = root;
     }
 
-    /// Returns a number that grows while a listing advances.
-    long filesSeen() {
-        return filesSeen.get();
+    @Override
+    public void put(String name, ArchiveFiles.Content content) throws IOException {
+        write(name, content, true);
     }
 
     @Override
     public void putIfAbsent(String name, byte[] content) throws IOException {
-        try (var upload = upload(name, false)) {
-            upload.write(content);
-            upload.finish();
-        }
+        write(name, out -> out.write(content), false);
     }
 
-    @Override
-    public Upload upload(String name) throws IOException {
-        return upload(name, true);
-    }
-
-    private Upload upload(String name, boolean replaces) throws IOException {
+    private void write(String name, ArchiveFiles.Content content, boolean replaces)
+            throws IOException {
         var target = root.resolve(name);
         var folder = Objects.requireNonNull(target.getParent());
         var top = root.resolve(name.substring(0, name.indexOf('/')));
@@ -66,7 +58,21 @@ final class DirectoryStore implements ObjectStore {
         var unfinished = top.resolve(UNFINISHED);
         create(unfinished);
         create(folder);
-        return new FileUpload(Files.createTempFile(unfinished, "", ""), target, replaces);
+        var temporary = Files.createTempFile(unfinished, "", "");
+        try {
+            try (var file = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
+                content.writeTo(new SteadyOutput(file));
+                file.force(true);
+            }
+            if (replaces) {
+                Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
+            } else {
+                linkIfAbsent(temporary, target);
+            }
+            DurableFiles.syncDirectory(folder);
+        } finally {
+            Files.deleteIfExists(temporary);
+        }
     }
 
     /// Publishes a file by a hard link, which is atomic on NFS too. A file system without links
@@ -118,11 +124,15 @@ final class DirectoryStore implements ObjectStore {
 
     @Override
     public Map<String, Long> list(String folder, String after) throws IOException {
+        return list(folder, after, () -> {});
+    }
 
+    /// @param onProgress runs for each file
+    Map<String, Long> list(String folder, String after, Runnable onProgress) throws IOException {
         var sizes = new TreeMap<String, Long>();
         try (var files = Files.newDirectoryStream(root.resolve(folder))) {
             for (var file : files) {
-                filesSeen.incrementAndGet();
+                onProgress.run();
                 var name = file.getFileName().toString();
                 if (name.compareTo(after) > 0) {
                     addSize(sizes, name, file);
@@ -194,45 +204,18 @@ final class DirectoryStore implements ObjectStore {
 
     /// Appends to a file with [DurableFiles#writeSteadily], because the archive may share a disk
     /// with the Raft log.
-    private static final class FileUpload extends Upload {
-        private final Path temporary;
-        private final Path target;
-        private final boolean replaces;
+    private static final class SteadyOutput extends BlockOutputStream {
         private final FileChannel file;
         private long size;
 
-        FileUpload(Path temporary, Path target, boolean replaces) throws IOException {
-            this.temporary = temporary;
-            this.target = target;
-            this.replaces = replaces;
-            file = FileChannel.open(temporary, StandardOpenOption.WRITE);
+        SteadyOutput(FileChannel file) {
+            this.file = file;
         }
 
         @Override
         public void write(byte[] bytes, int offset, int length) throws IOException {
             DurableFiles.writeSteadily(file, ByteBuffer.wrap(bytes, offset, length), size);
             size += length;
-        }
-
-        @Override
-        void finish() throws IOException {
-            file.force(true);
-            file.close();
-            if (replaces) {
-                Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
-            } else {
-                linkIfAbsent(temporary, target);
-            }
-            DurableFiles.syncDirectory(Objects.requireNonNull(target.getParent()));
-        }
-
-        @Override
-        public void close() throws IOException {
-            try {
-                file.close();
-            } finally {
-                Files.deleteIfExists(temporary);
-            }
         }
     }
 }

@@ -1,7 +1,5 @@
 package dev.mainstay.server.archive.store;
 
-import dev.mainstay.support.BlockOutputStream;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -12,26 +10,8 @@ import java.util.Map;
 /// Thread-safe.
 interface ObjectStore extends AutoCloseable {
 
-    int WRITE_BYTES = 256 << 10;
-
-    /// A file that is being written. Closing it before [#finish] discards it.
-    abstract class Upload extends BlockOutputStream {
-        /// Makes the whole file durable and visible.
-        abstract void finish() throws IOException;
-    }
-
-    /// Begins to write a file, which replaces one of the same name.
-    Upload upload(String name) throws IOException;
-
     /// Writes a file durably. Readers see all of the file or nothing, also if `content` throws.
-    default void put(String name, ArchiveFiles.Content content) throws IOException {
-        try (var upload = upload(name)) {
-            var buffered = new BufferedOutputStream(upload, WRITE_BYTES);
-            content.writeTo(buffered);
-            buffered.flush();
-            upload.finish();
-        }
-    }
+    void put(String name, ArchiveFiles.Content content) throws IOException;
 
     /// Writes a small file durably, unless it exists. Of several writers one succeeds, and each
     /// learns which by reading the file.

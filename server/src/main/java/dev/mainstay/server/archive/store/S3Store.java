@@ -49,34 +49,17 @@ final class S3Store implements ObjectStore {
     }
 
     @Override
-    public Upload upload(String name) {
-        var upload = new S3Upload(client, bucket, prefix + name);
-        return new Upload() {
-            @Override
-            public void write(byte[] bytes, int offset, int length) throws IOException {
-                send(() -> upload.write(bytes, offset, length));
-            }
-
-            @Override
-            void finish() throws IOException {
-                send(upload::finish);
-            }
-
-            private void send(Runnable step) throws IOException {
-                var _ =
-                        S3Store.this.send(
-                                name,
-                                () -> {
-                                    step.run();
-                                    return name;
-                                });
-            }
-
-            @Override
-            public void close() {
-                upload.close();
-            }
-        };
+    public void put(String name, ArchiveFiles.Content content) throws IOException {
+        var _ =
+                send(
+                        name,
+                        () -> {
+                            try (var upload = new S3Upload(client, bucket, prefix + name)) {
+                                content.writeTo(upload);
+                                upload.finish();
+                                return name;
+                            }
+                        });
     }
 
     /// A server that lacks conditional writes gets a plain one.

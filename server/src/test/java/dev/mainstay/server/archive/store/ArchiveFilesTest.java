@@ -14,7 +14,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -71,16 +70,14 @@ class ArchiveFilesTest {
 
     /// Opening a named pipe without a writer hangs like a call to a dead mount.
     @Test
-    void aReadThatHangs_failsAllCallsToTheDirectory_untilItEnds() throws Exception {
+    void aReadThatHangs_failsAllReadsOfTheDirectory_untilItEnds() throws Exception {
         var pipe = folder.resolve("pipe");
         assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
         Files.write(folder.resolve("file"), TEXT);
-        try (var store = BoundedStore.ofDirectory(folder, Duration.ofSeconds(1));
-                var other = BoundedStore.ofDirectory(folder, Duration.ofSeconds(60))) {
+        try (var store = new TimedDirectoryStore(folder, 1);
+                var other = new TimedDirectoryStore(folder, 60)) {
             assertThatThrownBy(() -> store.get("pipe")).hasMessageEndingWith("does not answer");
             assertThatThrownBy(other::folders).hasMessageEndingWith("does not answer");
-            assertThatThrownBy(() -> other.put("t/f", out -> out.write(TEXT)))
-                    .hasMessageEndingWith("does not answer");
 
             Files.newOutputStream(pipe).close();
 
