@@ -30,10 +30,10 @@ final class ChangeQuery implements AutoCloseable {
     /// The batch size for a table's existing rows.
     private static final int BATCH_ROWS = 1_000;
 
-    /// The network timeout, for a connection that is dead although its node answers probes.
+    /// The longest network timeout, for a connection that is dead although its node answers probes.
     private static final int SILENCE_MILLIS = 30_000;
 
-    private final WatchedConnection watched;
+    private final CancellableConnection cancellable;
     private final Connection connection;
     private final int usualSilence;
     private final PreparedStatement statement;
@@ -52,22 +52,24 @@ final class ChangeQuery implements AutoCloseable {
 
     private record Names(List<String> key, List<String> columns, List<String> types) {}
 
-    ChangeQuery(WatchedConnection watched) throws SQLException {
-        this.watched = watched;
-        this.connection = watched.jdbc();
+    ChangeQuery(CancellableConnection cancellable) throws SQLException {
+        this.cancellable = cancellable;
+        this.connection = cancellable.jdbc();
         try {
             usualSilence = connection.getNetworkTimeout();
-            connection.setNetworkTimeout(Runnable::run, SILENCE_MILLIS);
+            if (usualSilence == 0 || usualSilence > SILENCE_MILLIS) {
+                connection.setNetworkTimeout(Runnable::run, SILENCE_MILLIS);
+            }
             statement = connection.prepareStatement(TEXT);
             statement.setFetchSize(FETCHED_ROWS);
         } catch (SQLException e) {
-            watched.close();
+            cancellable.close();
             throw e;
         }
     }
 
-    WatchedConnection connection() {
-        return watched;
+    CancellableConnection connection() {
+        return cancellable;
     }
 
     boolean isBegun() {
@@ -169,8 +171,8 @@ final class ChangeQuery implements AutoCloseable {
     /// Restores the connection's settings and closes it.
     @Override
     public void close() {
-        try (watched) {
-            watched.setInUse(true);
+        try (cancellable) {
+            cancellable.setInUse(true);
             connection.rollback();
             connection.setNetworkTimeout(Runnable::run, usualSilence);
         } catch (SQLException e) {

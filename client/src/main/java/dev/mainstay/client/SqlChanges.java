@@ -16,28 +16,29 @@ import javax.sql.DataSource;
 /// }
 /// ```
 ///
-/// Any node can serve a feed, and a position is valid on all of them. Put the addresses of all
-/// nodes into the URL, with `targetServerType=preferSecondary` to keep the load off the leader. The
-/// user needs the SELECT privilege on the tables.
+/// Any node can serve a feed, and a position is valid on all of them. Add `readFromFollowers=true`
+/// to the URL to keep the load off the leader. The user needs the privileges SELECT and HISTORY on
+/// the tables.
 public final class SqlChanges {
 
-    private final JdbcConnector source;
+    private final ConnectionSource source;
     private final List<String> tables;
 
-    private SqlChanges(JdbcConnector source, List<String> tables) {
+    private SqlChanges(ConnectionSource source, List<String> tables) {
         this.source = source;
         this.tables = tables;
     }
 
-    /// Connects to a URL such as
-    /// `jdbc:postgresql://db1:7400,db2:7400/postgres?user=app&targetServerType=preferSecondary`.
+    /// Connects to a URL such as `jdbc:mainstay://db1:7400,db2:7400/postgres?user=app`. Mainstay's
+    /// driver opens a `jdbc:postgresql:` URL too.
     public static SqlChanges over(String url) {
-        return new SqlChanges(new JdbcConnector(url), List.of());
+        return new SqlChanges(new ConnectionSource(url, /* isReadOnly= */ true), List.of());
     }
 
-    /// Follows all tables that the data source's user may read.
+    /// Follows all tables that the data source's user may read. Give the data source a
+    /// `jdbc:mainstay:` URL: PostgreSQL's driver stays on a follower that is cut off.
     public static SqlChanges over(DataSource source) {
-        return new SqlChanges(new JdbcConnector(source), List.of());
+        return new SqlChanges(new ConnectionSource(source), List.of());
     }
 
     /// Follows only these tables, named as in SQL: `stock`, `shop.orders`, `"Mixed Case"`.

@@ -14,9 +14,10 @@ final class SqlFailures {
     private static final long PAUSE_MILLIS_MIN = 10;
     private static final int PAUSE_DOUBLINGS_MAX = 6;
 
-    /// Conflicts, deadlocks, and nodes that are stopping, starting or no longer the leader.
+    /// Conflicts, deadlocks, statements that the driver does not replay, and nodes that are
+    /// stopping, starting or no longer the leader.
     private static final Set<String> TRANSIENT =
-            Set.of("40001", "40P01", "57P01", "57P02", "57P03", "25006");
+            Set.of("40001", "40P01", "40003", "57P01", "57P02", "57P03", "25006");
 
     private static final String IN_FAILED_TRANSACTION = "25P02";
     private static final int CAUSES_MAX = 32;

@@ -23,7 +23,7 @@ public final class SqlFeed implements AutoCloseable {
     /// How long one query waits for new changes.
     private static final Duration WAIT = Duration.ofSeconds(1);
 
-    private final JdbcConnector source;
+    private final ConnectionSource source;
     private final List<String> tables;
 
     /// Held while the connection is used.
@@ -38,17 +38,14 @@ public final class SqlFeed implements AutoCloseable {
     /// The time that calls have waited since a node last responded. Guarded by `turn`.
     private long outageNanos;
 
-    /// Guarded by `turn`.
-    private long stalenessCheckedAt = System.nanoTime();
-
-    SqlFeed(JdbcConnector source, List<String> tables, String position) {
+    SqlFeed(ConnectionSource source, List<String> tables, String position) {
         this.source = source;
         this.tables = tables;
         this.position = position;
     }
 
     /// Returns the position after the newest commit.
-    static String now(JdbcConnector source) throws SQLException, InterruptedException {
+    static String now(ConnectionSource source) throws SQLException, InterruptedException {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         return Objects.requireNonNull(
                 source.retry(
@@ -156,14 +153,7 @@ public final class SqlFeed implements AutoCloseable {
             open.begin(position, tables, millis);
         }
         var commit = open.next();
-        boolean isIdle = commit == null && position.equals(open.position());
         position = open.position();
-        if (isIdle && System.nanoTime() - stalenessCheckedAt > WAIT.toNanos()) {
-            stalenessCheckedAt = System.nanoTime();
-            if (open.connection().discardIfStale(source.hosts())) {
-                closeQuery();
-            }
-        }
         return commit;
     }
 

@@ -9,11 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs SQL transactions with retries, and commits each at most once. Thread-safe.
 ///
-/// Give it a `jdbc:mainstay:` URL, or a `jdbc:postgresql:` URL with the addresses of all nodes and
-/// `targetServerType=primary`. The body runs again after a serialization failure (40001), a lost
-/// connection or two seconds of silence from its node, even if it has wrapped or caught the error.
-/// If the response to a commit is lost, the cluster is asked for the outcome, and the body runs
-/// again only if it was not committed.
+/// The body runs again after a serialization failure (40001) or a lost connection, even if it has
+/// wrapped or caught the error. If the response to a commit is lost, the cluster is asked for the
+/// outcome, and the body runs again only if it was not committed.
 public final class SqlTransactions {
 
     private static final Duration USUAL_PATIENCE = Duration.ofSeconds(30);
@@ -25,30 +23,32 @@ public final class SqlTransactions {
     private static final String READ_BACK =
             "SELECT pg_catalog.current_setting('ha.idempotency_key'), ha.snapshot_lsn()";
 
-    private final JdbcConnector connector;
+    private final ConnectionSource connections;
     private final Duration patience;
 
-    private SqlTransactions(JdbcConnector connector, Duration patience) {
-        this.connector = connector;
+    private SqlTransactions(ConnectionSource connections, Duration patience) {
+        this.connections = connections;
         this.patience = patience;
     }
 
-    /// Connects to a URL such as
-    /// `jdbc:postgresql://db1:7400,db2:7400/postgres?user=app&targetServerType=primary`. Each
-    /// transaction opens a new connection, so for many transactions pass a pool to
-    /// [#over(DataSource)] instead.
+    /// Connects to a URL such as `jdbc:mainstay://db1:7400,db2:7400/postgres?user=app`. Mainstay's
+    /// driver opens a `jdbc:postgresql:` URL too. Each transaction opens a new connection, so for
+    /// many transactions pass a pool to [#over(DataSource)] instead.
     public static SqlTransactions over(String url) {
-        return new SqlTransactions(new JdbcConnector(url), USUAL_PATIENCE);
+        return new SqlTransactions(
+                new ConnectionSource(url, /* isReadOnly= */ false), USUAL_PATIENCE);
     }
 
+    /// Takes connections from a data source, whose own timeout limits the wait for them. Give it a
+    /// `jdbc:mainstay:` URL: PostgreSQL's driver leaves a frozen node only at its `socketTimeout`.
     public static SqlTransactions over(DataSource source) {
-        return new SqlTransactions(new JdbcConnector(source), USUAL_PATIENCE);
+        return new SqlTransactions(new ConnectionSource(source), USUAL_PATIENCE);
     }
 
     /// Returns a copy that stops retrying after the given time. The default is 30 seconds. A run on
     /// a node that answers is not cut off; `statement_timeout` limits that.
     public SqlTransactions withPatience(Duration other) {
-        return new SqlTransactions(connector, Mainstay.positive(other));
+        return new SqlTransactions(connections, Mainstay.positive(other));
     }
 
     /// The work of one transaction. It may run several times, so it must have no effects outside
@@ -84,8 +84,7 @@ public final class SqlTransactions {
                 if (isTransient || !SqlFailures.state(e).isEmpty()) {
                     SqlFailures.checkInterrupt();
                 }
-                if (!isTransient
-                        || !SqlFailures.backOff(attempt.wasSilent ? 0 : number, deadline)) {
+                if (!isTransient || !SqlFailures.backOff(number, deadline)) {
                     throw e;
                 }
             }
@@ -110,7 +109,6 @@ public final class SqlTransactions {
 
         private boolean mayHaveCommitted;
         private boolean wasLost;
-        private boolean wasSilent;
 
         Attempt(String key, long deadline) {
             this.key = key;
@@ -120,7 +118,7 @@ public final class SqlTransactions {
         T run(Body<T> body) throws SQLException, InterruptedException {
             T result;
             SQLException doubt;
-            try (var connection = connector.connect(deadline, () -> false)) {
+            try (var connection = connections.connect(deadline, () -> false)) {
                 try {
                     begin(connection.jdbc());
                     var shown = new BodyConnection(connection.jdbc());
@@ -196,9 +194,9 @@ public final class SqlTransactions {
             }
         }
 
-        private void examine(WatchedConnection connection, Exception failure) throws SQLException {
+        private void examine(CancellableConnection connection, Exception failure)
+                throws SQLException {
             var state = SqlFailures.state(failure);
-            wasSilent = connection.isNodeSilent();
             // A pool reports the use of a lost connection without a SQLSTATE.
             wasLost =
                     state.isEmpty()
@@ -239,15 +237,15 @@ public final class SqlTransactions {
         /// Asks `ha.outcome` until a node responds, for some seconds even after the deadline.
         private boolean isCommitted(String asked) throws SQLException, InterruptedException {
             long now = System.nanoTime();
-            long end = now + Math.max(deadline - now, JdbcConnector.LOGIN_NANOS_MIN);
-            var outcome = connector.retry(end, connection -> outcome(connection, asked));
+            long end = now + Math.max(deadline - now, ConnectionSource.LOGIN_NANOS_MIN);
+            var outcome = connections.retry(end, connection -> outcome(connection, asked));
             if (!"committed".equals(outcome) && !"aborted".equals(outcome)) {
                 throw new SQLException("the cluster does not know the outcome");
             }
             return "committed".equals(outcome);
         }
 
-        private @Nullable String outcome(WatchedConnection connection, String asked)
+        private @Nullable String outcome(CancellableConnection connection, String asked)
                 throws SQLException {
             try {
                 return connection.ask(

@@ -78,9 +78,7 @@ class SilentNodeTest {
                 assertThat(first.getInputStream().readNBytes(8)).hasSize(8);
                 second.getOutputStream().write('N');
 
-                Await.until(
-                        "the port counts as alive",
-                        () -> !liveness.isSuspect() && liveness.isAnswering());
+                Await.until("the port counts as alive", liveness::isAnswering);
             }
         }
     }

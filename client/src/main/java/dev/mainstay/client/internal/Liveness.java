@@ -24,9 +24,6 @@ public final class Liveness {
     /// How often a waiting client calls [#probe].
     public static final int PROBE_MILLIS = 250;
 
-    /// The parameter by which a JDBC connection shows that it leaves a silent node by itself.
-    public static final String MOVES_BY_ITSELF = "mainstay.moves_by_itself";
-
     static final int SILENT_TICKS = 6;
 
     private static final int SILENT_TICKS_OF_SECOND_PORT = 2;
@@ -77,16 +74,6 @@ public final class Liveness {
     /// off. A node that refuses connections is not silent: it may be ending its open transactions.
     public boolean isSilent() {
         return recent() == State.SILENT;
-    }
-
-    /// Returns true if new connections should avoid the node, and then probes whether it is back.
-    public synchronized boolean isSuspect() {
-        boolean hasJustAnswered = state == State.ANSWERING && ageMillis() < SILENT_MILLIS;
-        boolean isSuspect = state == State.SILENT || (isGrpcSilent() && !hasJustAnswered);
-        if (isSuspect) {
-            probe();
-        }
-        return isSuspect;
     }
 
     synchronized void noteSilentGrpcPort() {

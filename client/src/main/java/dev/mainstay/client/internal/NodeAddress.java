@@ -12,14 +12,20 @@ import org.jspecify.annotations.Nullable;
 
 /// A node's `host:port`, with the last IP address of that host. DNS may fail together with a node,
 /// and a lookup cannot be cancelled, so another thread makes it. Thread-safe.
+///
+/// A name counts as deleted if its lookup fails promptly, and for a cause that the system does not
+/// call temporary. The nodes' `NameResolver` has the same rule.
 public final class NodeAddress {
 
     /// How long a lookup may take before the last address is used.
     private static final long PATIENCE_MILLIS = 100;
 
-    /// What the usual systems say if DNS has answered that there is no such name.
-    private static final Pattern NO_SUCH_NAME =
-            Pattern.compile("not known|does not resolve|No address|No such host");
+    /// A failure that takes so long is a timeout, whatever its message says.
+    private static final long ANSWER_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /// What glibc, musl and Windows say if no server has answered. The JDK passes on no error code.
+    private static final Pattern NO_ANSWER =
+            Pattern.compile("Temporary failure|Try again|temporary error");
 
     interface Lookup {
         InetAddress find(String host) throws UnknownHostException;
@@ -90,11 +96,16 @@ public final class NodeAddress {
     }
 
     private void lookUp(CountDownLatch done) {
+        long began = System.nanoTime();
         try {
             last = names.find(host);
             isDeleted = false;
         } catch (UnknownHostException e) {
-            if (NO_SUCH_NAME.matcher(String.valueOf(e.getMessage())).find()) {
+            var message = String.valueOf(e.getMessage());
+            // The JDK's cache repeats an earlier failure of either kind, with only the host's name.
+            if (!message.equals(host)
+                    && System.nanoTime() - began < ANSWER_NANOS
+                    && !NO_ANSWER.matcher(message).find()) {
                 isDeleted = true;
             }
         } finally {

@@ -1,6 +1,5 @@
 package dev.mainstay.client.jdbc;
 
-import dev.mainstay.client.internal.Liveness;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
@@ -70,7 +69,6 @@ final class MovingSession {
         // This answers pgjdbc's startup packet: no password is needed, and any key may cancel.
         released.add(Message.of('R', new byte[4]));
         showParameters();
-        released.add(Message.ofStrings('S', Liveness.MOVES_BY_ITSELF, "on"));
         released.add(Message.of('K', ByteBuffer.allocate(8).putInt(first.processId()).array()));
         released.add(Message.ready('I'));
     }

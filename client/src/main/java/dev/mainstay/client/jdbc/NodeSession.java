@@ -123,7 +123,7 @@ final class NodeSession {
         } catch (SQLException e) {
             if ("08P01".equals(e.getSQLState())) {
                 throw new SQLException(
-                        address + " is not a node of Mainstay 0.5 or later", "0A000", e);
+                        address + " is not the SQL port of a Mainstay node", "0A000", e);
             }
             throw e;
         }

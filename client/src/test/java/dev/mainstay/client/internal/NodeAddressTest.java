@@ -50,8 +50,16 @@ class NodeAddressTest {
         answer("db1: Temporary failure in name resolution");
         assertThat(address.resolve(Long.MAX_VALUE)).isEqualTo(KNOWN);
 
-        answer("db1: Name or service not known");
-        assertThat(address.resolve(1).isUnresolved()).isTrue();
+        // The JDK's cache repeats a failure without its cause.
+        answer("db1");
+        assertThat(address.resolve(Long.MAX_VALUE)).isEqualTo(KNOWN);
+
+        Await.until(
+                "a prompt failure deletes the name",
+                () -> {
+                    answer("db1: Der Name oder der Dienst ist nicht bekannt");
+                    return address.resolve(1).isUnresolved();
+                });
         assertThat(address.resolveOrLast(1)).isEqualTo(KNOWN);
     }
 }

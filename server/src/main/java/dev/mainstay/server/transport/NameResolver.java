@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 /// Resolves all host names of this process, and gives a name's last addresses while DNS is down. An
 /// election needs new connections, and the DNS server may have failed together with the leader. The
 /// JDK's own cache of stale names lets its caller wait for each refresh. Thread-safe.
+///
+/// A name counts as deleted if its lookup fails promptly, and for a cause that the system does not
+/// call temporary. The JDBC driver's `NodeAddress` has the same rule.
 public final class NameResolver implements InetAddressResolver {
 
     private static final Duration PATIENCE = Duration.ofMillis(100);
@@ -27,8 +30,9 @@ public final class NameResolver implements InetAddressResolver {
     /// A failure that takes so long is a timeout, whatever its message says.
     private static final Duration ANSWER_TIME = Duration.ofSeconds(1);
 
-    /// What glibc and musl say if no server has answered. The JDK passes on no error code.
-    private static final Pattern NO_ANSWER = Pattern.compile("Temporary failure|Try again");
+    /// What glibc, musl and Windows say if no server has answered. The JDK passes on no error code.
+    private static final Pattern NO_ANSWER =
+            Pattern.compile("Temporary failure|Try again|temporary error");
 
     private static final ScopedValue<Boolean> SKIPS_REVERSE = ScopedValue.newInstance();
 

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -83,6 +84,24 @@ class LostMessageTest {
     @Test
     void sqlTransactions_commitAllOrNothing() throws Exception {
         checkTransactions(SEED, 6);
+    }
+
+    @Test
+    void sqlTransactions_repeatABody_whoseStatementTheDriverDoesNotReplay() throws Exception {
+        answer(other, "CREATE SEQUENCE s");
+        var runs = new AtomicInteger();
+
+        SqlTransactions.over(url("mainstay"))
+                .inTransaction(connection -> {
+                    if (runs.incrementAndGet() == 1) {
+                        proxy.answerBytes.set(0);
+                    }
+                    try (var statement = connection.createStatement()) {
+                        return statement.execute("SELECT setval('s', 7)");
+                    }
+                });
+
+        assertThat(runs).hasValue(2);
     }
 
     /// A key belongs to its session's user, and for any other user it is aborted.
@@ -282,20 +301,27 @@ class LostMessageTest {
             var steps = new ArrayList<>(List.of(model.step(Kind.INSERT)));
             steps.addAll(model.generate(random));
             var expected = model.runWrapped(steps, List.of(Kind.COMMIT, Kind.ROLLBACK), "2D000");
-            var url = url(i % 2 == 0 ? "postgresql" : "mainstay");
-            checkTransaction(url, steps, expected, proxy::record);
+            boolean isPlain = i % 2 == 0;
+            checkTransaction(isPlain, steps, expected, proxy::record);
             for (var cut : proxy.cutsBeforeRecordedMessages()) {
-                checkTransaction(url, steps, expected, cut::arm);
+                checkTransaction(isPlain, steps, expected, cut::arm);
             }
         }
     }
 
     /// A node can always be asked here, so no loss may show.
-    private void checkTransaction(String url, List<Step> steps, Expected expected, Runnable onStart)
+    ///
+    /// @param isPlain whether the connections are pgjdbc's own, and not those of our driver
+    private void checkTransaction(
+            boolean isPlain, List<Step> steps, Expected expected, Runnable onStart)
             throws Exception {
-        var error = run(SqlTransactions.over(url), steps, onStart);
+        var url = url("postgresql");
+        var source = new PGSimpleDataSource();
+        source.setUrl(url);
+        var transactions = isPlain ? SqlTransactions.over(source) : SqlTransactions.over(url);
+        var error = run(transactions, steps, onStart);
         assertThat(List.of(error, answer(other, CallModel.TAKE_ROWS)))
-                .as("%s over %s", steps, url)
+                .as("%s over %s", steps, isPlain ? "pgjdbc" : "our driver")
                 .containsExactly(expected.error(), expected.states().getLast());
     }
 

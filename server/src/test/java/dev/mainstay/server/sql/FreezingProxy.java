@@ -31,6 +31,10 @@ final class FreezingProxy implements AutoCloseable {
         isFrozen = true;
     }
 
+    boolean isFrozen() {
+        return isFrozen;
+    }
+
     /// Freezes once it has forwarded `text`.
     void freezeAfter(String text) {
         lastText = text;

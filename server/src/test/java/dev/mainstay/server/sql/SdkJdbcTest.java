@@ -20,6 +20,8 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,7 +42,8 @@ class SdkJdbcTest {
     private final PgPort node = DevServer.open(0, replica);
     private final FreezingProxy proxy = new FreezingProxy(node.port());
     private final String url = url(node.port());
-    private final String both = url.replace("//", "//127.0.0.1:" + proxy.port() + ",");
+    private final MemoryReplica follower = new MemoryReplica(replica);
+    private @Nullable PgPort followerPort;
     private final SqlTransactions transactions = SqlTransactions.over(url);
     private final Connection plain = DriverManager.getConnection(url);
     private final AtomicInteger runs = new AtomicInteger();
@@ -53,7 +56,27 @@ class SdkJdbcTest {
     void close() throws Exception {
         plain.close();
         proxy.close();
+        if (followerPort != null) {
+            followerPort.close();
+        }
         node.close();
+    }
+
+    /// Returns the URL of a follower and of the leader, which is behind the proxy.
+    private String startFollower() throws IOException {
+        followerPort = DevServer.open(0, follower);
+        var leaderAddress = "127.0.0.1:" + proxy.port();
+        var followerAddress = "127.0.0.1:" + followerPort.port();
+        replica.sqlAddresses = List.of(leaderAddress, followerAddress, leaderAddress);
+        follower.sqlAddresses = List.of(followerAddress, leaderAddress);
+        return url(proxy.port()).replace("//", "//" + followerAddress + ",");
+    }
+
+    /// Returns a source of pgjdbc's own connections, which tries the proxy first.
+    private DataSource plainSource(String more) {
+        var source = new PGSimpleDataSource();
+        source.setUrl(url.replace("//", "//127.0.0.1:" + proxy.port() + ",") + more);
+        return source;
     }
 
     private static String url(int port) {
@@ -161,32 +184,49 @@ class SdkJdbcTest {
     }
 
     @Test
+    void aUrlOfPgjdbc_keepsItsDatabaseAndProperties() throws Exception {
+        run(plain, "create database \"a/b c\"");
+        var other =
+                "jdbc:postgresql:a%%2Fb%%20c?port=%d&user=postgres&ApplicationName=x%%26y"
+                        .formatted(node.port());
+        var text =
+                "select concat_ws('|', current_database(), current_setting('application_name'),"
+                        + " current_setting('ha.route'))";
+
+        String seen =
+                SqlTransactions.over(other)
+                        .inTransaction(connection -> {
+                            try (var statement = connection.createStatement();
+                                    var row = statement.executeQuery(text)) {
+                                row.next();
+                                return row.getString(1);
+                            }
+                        });
+
+        assertThat(seen).isEqualTo("a/b c|x&y|leader");
+    }
+
+    @Test
     @Tag("long")
     @Tag("release")
     @Tag("clients")
     void aFeed_leavesAFollowerThatIsCutOffFromTheLeader() throws Exception {
-        var follower = new MemoryReplica(replica);
-        try (var first = DevServer.open(0, follower);
-                var feed =
-                        SqlChanges.over(
-                                        url.replace("//", "//127.0.0.1:" + first.port() + ",")
-                                                + "&ApplicationName=feed")
-                                .fromNow()) {
-            var atLeader = "pg_stat_activity where application_name = 'feed'";
-            assertThat(feed.next(Duration.ofSeconds(2))).isEmpty();
+        var preferring = startFollower() + "&targetServerType=preferSecondary&ApplicationName=feed";
+        var atLeader = "pg_stat_activity where application_name = 'feed' and query = 'COMMIT'";
+        try (var feed = SqlChanges.over(preferring).fromNow()) {
+            assertThat(feed.next(Duration.ofSeconds(1))).isEmpty();
             assertThat(count(atLeader)).isZero();
 
-            follower.stalenessMillis = 60_000;
+            follower.failProofs(/* isNoticed= */ true);
 
             Await.until(() -> feed.next(Duration.ofMillis(100)).isEmpty() && count(atLeader) == 1);
         }
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"postgresql", "mainstay"})
-    void anInterrupt_endsAStatement_onTheNodeToo(String driver) throws SQLException {
-        var over =
-                SqlTransactions.over(url.replace("postgresql", driver) + "&discoverMembers=false");
+    @ValueSource(booleans = {false, true})
+    void anInterrupt_endsAStatement_onTheNodeToo(boolean isPlain) throws SQLException {
+        var over = isPlain ? SqlTransactions.over(plainSource("")) : transactions;
         var sleepers = "pg_stat_activity where state = 'active' and query like 'select pg_sleep%'";
         var work =
                 new FutureTask<>(
@@ -209,16 +249,24 @@ class SdkJdbcTest {
     @Tag("long")
     @Tag("release")
     @Tag("clients")
-    void aTransaction_leavesAFrozenNode_andCommitsOnce(String lastText) throws SQLException {
-        var source = new PGSimpleDataSource();
-        source.setUrl(both);
-        var moving =
-                lastText.equals("insert")
-                        ? SqlTransactions.over(both)
-                        : SqlTransactions.over(source);
+    void aTransaction_leavesAFrozenNode_andCommitsOnce(String lastText) throws Exception {
+        assertCommitsOnce(SqlTransactions.over(startFollower()), lastText);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"client_encoding", "insert", "COMMIT"})
+    @Tag("long")
+    @Tag("release")
+    @Tag("clients")
+    void overPlainPgjdbc_aSocketTimeout_leavesAFrozenNode(String lastText) throws Exception {
+        assertCommitsOnce(SqlTransactions.over(plainSource("&socketTimeout=2")), lastText);
+    }
+
+    private void assertCommitsOnce(SqlTransactions moving, String lastText) throws SQLException {
         proxy.freezeAfter(lastText);
 
         assertThat(start(() -> moving.inTransaction(c -> run(c, INSERT)))).succeedsWithin(SOON);
+        assertThat(proxy.isFrozen()).isTrue();
         assertThat(count("t")).isEqualTo(1);
     }
 
@@ -253,14 +301,20 @@ class SdkJdbcTest {
     @Tag("release")
     @Tag("clients")
     void aFeed_leavesAFrozenNode() throws Exception {
-        try (var feed = SqlChanges.over(both).fromNow();
+        try (var feed = SqlChanges.over(startFollower()).fromNow();
+                var plainFeed = SqlChanges.over(plainSource("&socketTimeout=2")).fromNow();
                 var stranded = SqlChanges.over(url(proxy.port())).fromNow()) {
             assertThat(feed.next(Duration.ZERO)).isEmpty();
+            assertThat(plainFeed.next(Duration.ZERO)).isEmpty();
             assertThat(stranded.next(Duration.ZERO)).isEmpty();
             proxy.freeze();
             run(plain, INSERT);
 
-            assertThat(start(() -> feed.next().changes().size())).succeedsWithin(SOON).isEqualTo(1);
+            for (var moving : List.of(feed, plainFeed)) {
+                assertThat(start(() -> moving.next().changes().size()))
+                        .succeedsWithin(SOON)
+                        .isEqualTo(1);
+            }
             assertThat(start(() -> stranded.next(Duration.ZERO)))
                     .succeedsWithin(SOON)
                     .isEqualTo(Optional.empty());

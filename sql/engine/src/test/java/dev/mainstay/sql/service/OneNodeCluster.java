@@ -110,7 +110,7 @@ public record OneNodeCluster(
 
     @Override
     public long stalenessMillis() {
-        return replica.stalenessMillis;
+        return 1;
     }
 
     @Override

@@ -68,9 +68,6 @@ import org.jspecify.annotations.Nullable;
 /// One node without a log: the real store in memory, to which each commit is applied at once.
 public final class MemoryReplica implements ReplicatedStore {
 
-    /// What `ha.staleness()` shows. Written by tests.
-    public volatile long stalenessMillis = 1;
-
     /// Written by tests.
     public volatile boolean isSlowFollower;
 

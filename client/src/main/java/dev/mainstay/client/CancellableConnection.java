@@ -1,6 +1,5 @@
 package dev.mainstay.client;
 
-import dev.mainstay.client.internal.Liveness;
 import dev.mainstay.client.internal.Threads;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -13,17 +12,18 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.core.BaseConnection;
 
-/// A JDBC connection with a watchdog. A thread that reads from a socket notices neither a frozen
-/// node nor an interrupt, so the watchdog closes the socket in both cases. A slow statement on a
-/// node that answers may take any time.
-final class WatchedConnection implements AutoCloseable {
+/// A JDBC connection whose statement ends when its thread is interrupted, or its owner cancels. A
+/// thread that reads from a socket notices neither, so another thread watches for both.
+final class CancellableConnection implements AutoCloseable {
 
-    /// A pool may hold many connections to a node that is known to be silent. Each gets this long.
-    private static final int KNOWN_SILENT_MILLIS = 50;
+    /// How often a wait is checked for an interrupt or a cancellation.
+    static final int POLL_MILLIS = 250;
 
     private final Connection connection;
+
+    /// pgjdbc's connection below a pool's wrapper, if the wrapper shows it.
     private final @Nullable BaseConnection physical;
-    private final @Nullable Liveness node;
+
     private final BooleanSupplier isCancelled;
     private final boolean hadAutoCommit;
 
@@ -33,30 +33,30 @@ final class WatchedConnection implements AutoCloseable {
     // Written by the thread that uses the connection; null while none does.
     private volatile @Nullable Thread user = Thread.currentThread();
 
-    private WatchedConnection(
-            Connection connection,
-            @Nullable BaseConnection physical,
-            @Nullable Liveness node,
-            BooleanSupplier isCancelled)
+    private CancellableConnection(Connection connection, BooleanSupplier isCancelled)
             throws SQLException {
         this.connection = connection;
-        this.physical = physical;
-        this.node = node;
         this.isCancelled = isCancelled;
+        physical =
+                connection.isWrapperFor(BaseConnection.class)
+                        ? connection.unwrap(BaseConnection.class)
+                        : null;
         hadAutoCommit = connection.getAutoCommit();
     }
 
-    /// @param physical pgjdbc's connection below a pool's wrapper, if the wrapper shows it
-    static WatchedConnection start(
-            Connection connection,
-            @Nullable BaseConnection physical,
-            @Nullable Liveness node,
-            BooleanSupplier isCancelled)
+    /// Takes a connection over and turns its autocommit off. Closes the connection if that fails.
+    static CancellableConnection start(Connection connection, BooleanSupplier isCancelled)
             throws SQLException {
-        var watched = new WatchedConnection(connection, physical, node, isCancelled);
-        connection.setAutoCommit(false);
-        Threads.start("mainstay-watchdog", watched::watch);
-        return watched;
+        try {
+            var started = new CancellableConnection(connection, isCancelled);
+            connection.setAutoCommit(false);
+            Threads.start("mainstay-watchdog", started::watch);
+            return started;
+        } catch (SQLException | RuntimeException e) {
+            try (connection) {
+                throw e;
+            }
+        }
     }
 
     Connection jdbc() {
@@ -80,10 +80,6 @@ final class WatchedConnection implements AutoCloseable {
         }
     }
 
-    boolean isNodeSilent() {
-        return node != null && node.isSilent();
-    }
-
     boolean isLost() {
         return physical != null && physical.getQueryExecutor().isClosed();
     }
@@ -95,38 +91,11 @@ final class WatchedConnection implements AutoCloseable {
         }
     }
 
-    /// Ends the session if its node is cut off from the leader, and one of `hosts` may not be. Such
-    /// a node answers probes and queries, but gets no new commits. Returns true if it has ended.
-    boolean discardIfStale(JdbcHosts hosts) throws SQLException {
-        if (physical == null || hosts.all().size() < 2) {
-            return false;
-        }
-        boolean isStale;
-        try {
-            isStale = "true".equals(ask("SELECT (ha.staleness() > interval '3 s')::text"));
-        } catch (SQLException e) {
-            // The user may lack the privilege. A lost connection fails again below.
-            isStale = false;
-        }
-        connection.rollback();
-        return isStale && hosts.avoid(physical.getQueryExecutor().getHostSpec()) && abort();
-    }
-
     private void watch() {
         try {
-            while (!released.await(
-                    isNodeSilent() ? KNOWN_SILENT_MILLIS : Liveness.PROBE_MILLIS,
-                    TimeUnit.MILLISECONDS)) {
+            while (!released.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
                 var waiter = user;
-                if (waiter == null) {
-                    continue;
-                }
-                if (node != null) {
-                    node.probe();
-                }
-                if (isNodeSilent()) {
-                    abort();
-                } else if (waiter.isInterrupted() || isCancelled.getAsBoolean()) {
+                if (waiter != null && (waiter.isInterrupted() || isCancelled.getAsBoolean())) {
                     cancel();
                 }
             }
@@ -153,10 +122,10 @@ final class WatchedConnection implements AutoCloseable {
         abort();
     }
 
-    /// Closes the socket. Returns false if the connection was released before.
-    private synchronized boolean abort() throws SQLException {
+    /// Closes the socket, unless the connection was released before.
+    private synchronized void abort() throws SQLException {
         if (released.getCount() == 0) {
-            return false;
+            return;
         }
         released.countDown();
         if (physical == null) {
@@ -165,7 +134,6 @@ final class WatchedConnection implements AutoCloseable {
             // An older pgjdbc's `abort` checks a permission, which always fails from Java 24 on.
             physical.getQueryExecutor().abort();
         }
-        return true;
     }
 
     /// Rolls back what is open, and returns the connection as it was. Errors are ignored, because
