@@ -22,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.slf4j.LoggerFactory;
 
 /// Keeps a node whose data have an old format from running beside nodes of old releases. The check
@@ -41,7 +42,7 @@ record UpgradeCheck(NodeConfig config, Identity identity) {
                 return;
             }
             try (var store = StateImage.openReadOnly(state)) {
-                askNeighbours(store, store.position().index() >= 0 || isLogged(FormatGate.MEMBER));
+                askNeighbours(store);
             }
         } catch (StorageFailure e) {
             LoggerFactory.getLogger(UpgradeCheck.class).debug("the start deals with the state", e);
@@ -54,27 +55,23 @@ record UpgradeCheck(NodeConfig config, Identity identity) {
     void whileRunning(Store store) throws IOException {
         try {
             if (FormatGate.inUse(store) < FormatGate.OLDEST_FORMAT) {
-                askNeighbours(store, store.position().index() >= 0);
+                askNeighbours(store);
             }
         } catch (CommandFailure e) {
             throw new IOException(e.getMessage(), e);
         }
     }
 
-    private boolean isSupportedFormatLogged() throws IOException {
-        for (int format = FormatGate.OLDEST_FORMAT; format <= Feature.NEWEST_FORMAT; format++) {
-            if (isLogged(FormatGate.text(format))) {
-                return true;
-            }
-        }
-        return false;
-    }
-
     /// Searches the files as bytes, because the readers of the log would repair a torn end.
-    private boolean isLogged(String text) throws IOException {
+    private boolean isSupportedFormatLogged() throws IOException {
+        var texts =
+                IntStream.rangeClosed(FormatGate.OLDEST_FORMAT, Feature.NEWEST_FORMAT)
+                        .mapToObj(FormatGate::text)
+                        .toList();
         try (var files = Files.list(identity.entryDirectory())) {
             for (var file : files.filter(Files::isRegularFile).sorted().toList()) {
-                if (Files.readString(file, StandardCharsets.ISO_8859_1).contains(text)) {
+                if (texts.stream()
+                        .anyMatch(Files.readString(file, StandardCharsets.ISO_8859_1)::contains)) {
                     return true;
                 }
             }
@@ -82,7 +79,7 @@ record UpgradeCheck(NodeConfig config, Identity identity) {
         return false;
     }
 
-    private void askNeighbours(Store store, boolean hasData) throws IOException, CommandFailure {
+    private void askNeighbours(Store store) throws IOException, CommandFailure {
         long group = identity.group();
         var members = new ArrayList<>(RaftFiles.members(identity));
         members.addAll(new CascadingReplicas(group, () -> store).registered().members());
@@ -98,7 +95,6 @@ record UpgradeCheck(NodeConfig config, Identity identity) {
         }
         members.removeIf(member -> member.id().equals(identity.member()));
         members.stream().map(Member::grpcAddress).forEach(addresses::add);
-        NeighbourCheck.require(
-                ConnectionOptions.of(config.security(), null), group, addresses, hasData);
+        NeighbourCheck.require(ConnectionOptions.of(config.security(), null), group, addresses);
     }
 }

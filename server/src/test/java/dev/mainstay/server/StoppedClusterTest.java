@@ -9,7 +9,6 @@ import dev.mainstay.server.follow.OldDownstream;
 import dev.mainstay.server.peer.PeerGrpc;
 import dev.mainstay.server.peer.ReportRequest;
 import dev.mainstay.server.peer.ReportResponse;
-import dev.mainstay.server.release.Build;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
@@ -18,6 +17,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +30,7 @@ class StoppedClusterTest {
     private static final String[] BOTH_WAYS = {
         "stop all nodes", "node by node through each release"
     };
+    private static final String RELEASE_4 = "0.4.0+63873b11";
     private static final String KEYS = "select string_agg(key, ',' order by key) from ";
 
     @TempDir private Path folder;
@@ -52,13 +53,13 @@ class StoppedClusterTest {
             var formats =
                     "select cluster_format || ' ' || newest_format from ha.upgrade_status where"
                             + " name = 'n1'";
-            behind.awaitSql("select min(cluster_format) from ha.upgrade_status", "4");
+            behind.awaitSql("select min(cluster_format) from ha.upgrade_status", "5");
             behind.awaitSql("show ha.read_leases", "off");
             long cluster = behind.probe().cluster();
             assertThatThrownBy(
                             () -> behind.call(to -> OldDownstream.pull(to, cluster, late.member())))
                     .hasMessageContaining("too old");
-            try (var _ = neighbour(late, Build.UNNUMBERED, 0)) {
+            try (var _ = neighbour(late, RELEASE_4, 0)) {
                 behind.awaitSql("select role from ha.members where name = 'n1'", "down");
             }
             try (var _ = late.run()) {
@@ -67,7 +68,7 @@ class StoppedClusterTest {
             }
         }
         // A member that returns with its old build keeps no other from restarting.
-        try (var _ = neighbour(late, Build.UNNUMBERED, 0)) {
+        try (var _ = neighbour(late, RELEASE_4, 0)) {
             check(behind);
         }
     }
@@ -82,8 +83,9 @@ class StoppedClusterTest {
     void besideAnOlderNeighbour_theStartIsRefused_andChangesNoFile(int format) throws Exception {
         var nodes = StoredCluster.unpack(format, folder);
         var before = files();
-        for (var version : List.of(Build.UNNUMBERED, "0.4.0+63873b11")) {
-            try (var _ = neighbour(nodes.get(1), version, 0)) {
+        var reported = Map.of("0.1.0-SNAPSHOT", 0, RELEASE_4, 0, "0.5.0+8711256a", 4);
+        for (var release : reported.entrySet()) {
+            try (var _ = neighbour(nodes.get(1), release.getKey(), release.getValue())) {
                 assertThatThrownBy(() -> nodes.getFirst().run().close())
                         .hasMessageContaining(nodes.get(1).address())
                         .hasMessageContainingAll(BOTH_WAYS);
@@ -95,8 +97,8 @@ class StoppedClusterTest {
     @Test
     void aLateMember_mayJoinAnUpgradedCluster_thoughAnotherMemberIsOld() throws Exception {
         var nodes = StoredCluster.unpack(3, folder);
-        try (var _ = neighbour(nodes.get(1), Build.UNNUMBERED, 0);
-                var _ = neighbour(nodes.get(2), "0.5.0", 4)) {
+        try (var _ = neighbour(nodes.get(1), RELEASE_4, 0);
+                var _ = neighbour(nodes.get(2), "0.5.0", 5)) {
             check(nodes.getFirst());
         }
     }
@@ -104,7 +106,7 @@ class StoppedClusterTest {
     @Test
     void aNewNode_doesNotJoinAnOldRelease() throws Exception {
         var old = InProcessNode.configure(folder, "old");
-        try (var _ = neighbour(old, Build.UNNUMBERED, 0);
+        try (var _ = neighbour(old, RELEASE_4, 0);
                 var remote = new RemoteAdmin(old.address())) {
             assertThatThrownBy(remote::requireSupported).hasMessageContainingAll(BOTH_WAYS);
         }

@@ -1,35 +1,14 @@
 package dev.mainstay.statemachine;
 
-import dev.mainstay.statemachine.apply.IntentSchedule;
-
 /// Something that a node of an older build would refuse or misread, with the format that introduces
 /// it. A feature may be used once the group's format has reached that number: see
 /// `ReplicatedStore.allows`. The number of a released feature never changes.
 ///
 /// A constant is deleted, with the code that waits for it, once every release that may run beside
-/// this build knows the feature. That holds for all of format 4.
+/// this build knows the feature. That holds for all of format 5.
 public enum Feature {
-    /// Release 0.4 would let PUBLIC read such a catalog, and ignores the ACL of such a function.
-    BUILT_IN_PRIVILEGES(5, "this change to the privileges of a built-in object"),
-
     /// Release 0.5 would end a session of the JDBC driver that arrives with this state.
     PORTABLE_LOGINS(6, "moving the defaults of a session"),
-
-    TRIGGER_ROLES(5, "a trigger that runs as the role that has queued it"),
-
-    CREATEROLE_RULES(5, "ha.createrole_rules"),
-
-    STEMMERS_18(5, "the stemmers of PostgreSQL 18"),
-
-    /// A stored call of a function that release 0.4 lists, but cannot run.
-    NEW_FUNCTIONS(5, "a definition that calls pg_column_size or a cipher of pgcrypto"),
-
-    NEW_EXTENSIONS(5, "the extensions cube, earthdistance and tablefunc"),
-    /// Two requests of the lock stream. Without them, a follower's commit keeps its rows.
-    ROUTED_EARLY_RELEASE(5, "early lock release on a follower"),
-
-    /// Release 0.4 would take a base backup's file of a later generation for damaged.
-    ARCHIVE_GENERATIONS(5, "a new generation of names in the archive"),
 
     /// Release 0.5 knows a key only as the id of its commit, which all roles share.
     KEYS_OF_ROLES(6, "a second idempotency key in one transaction"),
@@ -42,9 +21,6 @@ public enum Feature {
     /// Release 0.5 ignores the binding of a stored call of an operator or of an extension's
     /// function.
     GENERIC_BINDINGS(6, "a new overload of a polymorphic operator or of an extension's function"),
-
-    /// Release 0.4 would postpone all but the first of these commands.
-    SHARED_INTENT_ENTRIES(IntentSchedule.SHARING_FORMAT, "several large transactions in one entry"),
 
     /// Release 0.5 would drop the letter from an ACL that it changes.
     HISTORY_PRIVILEGE(6, "the privilege HISTORY");

@@ -4,7 +4,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnknownFieldSet;
 
 /// What a follower tells its leader for [FlowControl], in a field of its responses that Ratis does
-/// not define. A member of an older release ignores the field, and reports no backlog.
+/// not define.
 ///
 /// @param backlogMillis see [ApplyBridge#applyMillis]
 /// @param entryNanos see [ApplyTimer#entryNanos]

@@ -27,14 +27,12 @@ final class GroupGuards implements PeerRequests {
 
     private final RaftServer server;
     private final MainstayRpc.Hooks hooks;
-    private final ReleaseCheck releases;
     private final ConcurrentMap<RaftGroupId, GroupGuard> guards = new ConcurrentHashMap<>();
 
     /// Members that were connected and no longer are.
     private final Set<RaftPeerId> absent = ConcurrentHashMap.newKeySet();
 
-    GroupGuards(RaftServer server, MainstayRpc.Hooks hooks, ReleaseCheck releases) {
-        this.releases = releases;
+    GroupGuards(RaftServer server, MainstayRpc.Hooks hooks) {
         this.server = server;
         this.hooks = hooks;
     }
@@ -109,7 +107,6 @@ final class GroupGuards implements PeerRequests {
         long term = request.getCandidateTerm();
         if (promises != null && vote.getTerm() >= term) {
             var voter = MemberId.parse(request.getServerRequest().getReplyId().toStringUtf8());
-            releases.markSupported(RatisTypes.peerId(voter));
             hooks.leases().voted(term, voter, promises);
         }
     }

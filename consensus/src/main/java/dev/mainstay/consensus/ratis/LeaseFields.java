@@ -14,7 +14,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.jspecify.annotations.Nullable;
 
 /// Carries the messages of read leases in a field that Ratis' messages do not define. Ratis ignores
-/// the field. Only the messages of members that [ReleaseCheck] refuses lack it.
+/// the field. Only the messages of releases before 0.4 lack it.
 final class LeaseFields {
 
     private static final int NUMBER = 2_000;

@@ -141,7 +141,7 @@ public final class MainstayRpc implements RpcType {
         @Override
         public RaftServerRpc newRaftServerRpc(RaftServer server) {
             try {
-                return new RaftPort(server, new GroupGuards(server, hooks, releases), type, port);
+                return new RaftPort(server, new GroupGuards(server, hooks), type, port);
             } catch (IOException e) {
                 throw new UncheckedIOException(
                         "cannot listen at %s: %s".formatted(port.address, e.getMessage()), e);

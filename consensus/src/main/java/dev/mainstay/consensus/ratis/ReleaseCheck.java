@@ -15,16 +15,16 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.util.ProtoUtils;
 import org.slf4j.LoggerFactory;
 
-/// Keeps the log from members of the releases before 0.4, whose messages lack [LeaseFields]. Such a
-/// member would apply entries by the wrong rules. It must not even get a heartbeat, or it would
-/// forward its clients' writes. Thread-safe.
+/// Keeps the log from members of the releases before 0.5, which would apply entries by the wrong
+/// rules. Such a member must not even get a heartbeat, or it would forward its clients' writes.
+/// Thread-safe.
 final class ReleaseCheck {
 
     static final String TOO_OLD =
-            "the member runs a release before 0.4, and must be started with this version";
+            "the member runs a release before 0.5, and must be started with this version";
 
-    /// The term of a request that only asks for the release. Every release rejects this term, and
-    /// changes nothing.
+    /// The term of a request that only asks for the release. A supported member answers it without
+    /// a header. An older member passes it to Ratis, which rejects the term and changes nothing.
     static final long NO_TERM = -1;
 
     /// An old member writes each request to its journal.
@@ -32,11 +32,6 @@ final class ReleaseCheck {
 
     private final Set<RaftPeerId> supported = ConcurrentHashMap.newKeySet();
     private final Map<RaftPeerId, Deadline> refused = new ConcurrentHashMap<>();
-
-    /// Records a member whose vote has shown its release, which saves a new leader a round trip.
-    void markSupported(RaftPeerId member) {
-        supported.add(member);
-    }
 
     /// Fails unless the follower is known to run a supported release, or shows that now.
     void require(RaftGroupMemberId self, RaftPeerId follower, MemberConnection connection)
@@ -58,13 +53,13 @@ final class ReleaseCheck {
                         .setServerRequest(header)
                         .setLeaderTerm(NO_TERM);
         var request = LeaseFields.with(empty.build(), LeaseOffer.NONE);
-        if (LeaseFields.of(connection.ask(request, AppendEntriesReplyProto.parser())) == null) {
+        if (connection.ask(request, AppendEntriesReplyProto.parser()).hasServerReply()) {
             if (refused.put(follower, Deadline.in(PAUSE)) == null) {
                 LoggerFactory.getLogger(ReleaseCheck.class)
                         .warn("{} is left out: {}", follower, TOO_OLD);
             }
             throw new IOException(TOO_OLD);
         }
-        markSupported(follower);
+        supported.add(follower);
     }
 }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.PeerEncryption;
+import dev.mainstay.consensus.lease.LeaseAnswer;
 import dev.mainstay.support.Await;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -29,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -163,7 +165,17 @@ class RaftPortTest {
 
     @Test
     void aFollowerOfAnOldRelease_isRefused() throws IOException {
-        var address = "127.0.0.1:" + open(RaftPortTest::confirmed).getInetSocketAddress().getPort();
+        // Release 0.4 adds the fields of leases to Ratis' refusal of the term.
+        var refusal =
+                AppendEntriesReplyProto.newBuilder()
+                        .setServerReply(RaftRpcReplyProto.getDefaultInstance())
+                        .build();
+        var reply = LeaseFields.with(refusal, new LeaseAnswer(0, 0, 0));
+        var address =
+                "127.0.0.1:"
+                        + open(_ -> CompletableFuture.completedFuture(reply))
+                                .getInetSocketAddress()
+                                .getPort();
         var self = RaftGroupMemberId.valueOf(RatisTypes.peerId(CALLER), RaftGroupId.randomId());
         try (var connection =
                 new MemberConnection(

@@ -124,7 +124,7 @@ final class SlowFollower implements AutoCloseable {
     /// Returns the member's request handler, with our guards or as Ratis alone has it.
     PeerRequests asked(boolean isGuarded) {
         return isGuarded
-                ? new GroupGuards(running.server(), NO_HOOKS, new ReleaseCheck())
+                ? new GroupGuards(running.server(), NO_HOOKS)
                 : PeerRequests.toRatis(running.server());
     }
 

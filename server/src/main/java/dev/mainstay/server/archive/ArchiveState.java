@@ -5,7 +5,6 @@ import dev.mainstay.consensus.CommittedEntry;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.server.archive.folder.ArchiveFolder;
 import dev.mainstay.server.archive.folder.BaseBackup;
-import dev.mainstay.server.gateway.FormatGate;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Outcome;
 import dev.mainstay.server.gateway.Readiness;
@@ -14,7 +13,6 @@ import dev.mainstay.server.group.ArchivePrimary;
 import dev.mainstay.server.group.EpochSettings;
 import dev.mainstay.server.group.Epochs;
 import dev.mainstay.server.group.SettingCache;
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.command.Command.PutSetting;
 import dev.mainstay.statemachine.command.CommandCodec;
 import dev.mainstay.statemachine.command.Verdict;
@@ -41,7 +39,7 @@ final class ArchiveState {
     private static final String STATUS = ArchiveFork.STATUS;
     private static final String REPORT = "archive.member.";
 
-    /// Is not part of the status, because a leader of version 0.3 would drop it from there.
+    /// The last verification, which is stored apart from the status.
     private static final String VERIFICATION = "archive.verification";
 
     /// Counts the prunings that have deleted files of base backups.
@@ -154,28 +152,22 @@ final class ArchiveState {
         return parseGeneration(read(GENERATION));
     }
 
-    /// Makes later base backups upload their files under names that the archive has never had. Does
-    /// nothing until an upgrade from release 0.4 is finished.
+    /// Makes later base backups upload their files under names that the archive has never had.
     void raiseGeneration() throws IOException {
-        if (new FormatGate(gateway).allows(Feature.ARCHIVE_GENERATIONS)) {
-            var stored = read(GENERATION);
-            write(
-                    GENERATION,
-                    Long.toString(parseGeneration(stored) + 1),
-                    stored == null ? new byte[0] : stored);
-        }
+        var stored = read(GENERATION);
+        write(
+                GENERATION,
+                Long.toString(parseGeneration(stored) + 1),
+                stored == null ? new byte[0] : stored);
     }
 
     private static long parseGeneration(byte @Nullable [] stored) {
         return stored == null ? 0 : Long.parseLong(text(stored));
     }
 
-    /// Records that a base backup's manifest is about to be written, and may arrive late. Does
-    /// nothing until an upgrade from release 0.4 is finished.
+    /// Records that a base backup's manifest is about to be written, and may arrive late.
     void markUnconfirmed(ArchiveFolder timeline, BaseBackup backup) throws IOException {
-        if (new FormatGate(gateway).allows(Feature.ARCHIVE_GENERATIONS)) {
-            write(UNCONFIRMED + timeline.path(backup.name()), "true", null);
-        }
+        write(UNCONFIRMED + timeline.path(backup.name()), "true", null);
     }
 
     /// Records that a base backup's manifest was in the archive while its request still stood.

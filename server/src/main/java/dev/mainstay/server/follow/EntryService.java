@@ -96,7 +96,7 @@ public final class EntryService {
         private void start(PullRequest first) {
             if (first.cluster() != host.gateway().clusterId()) {
                 refuse(FOREIGN);
-            } else if (first.format() == 0 && new FormatGate(host.gateway()).mayHaveOldNodes()) {
+            } else if (first.format() < FormatGate.OLDEST_FORMAT) {
                 refuse(
                         Status.FAILED_PRECONDITION.withDescription(
                                 "this build is too old for its upstream, install a newer one"));

@@ -35,17 +35,15 @@ import org.slf4j.LoggerFactory;
 /// included. The group's format never goes down.
 public final class FormatGate {
 
-    /// The oldest format in which this build writes. It reads all formats.
-    public static final int OLDEST_FORMAT = 4;
+    /// The oldest format in which this build writes. It reads all formats. Only a node that reads
+    /// this format may run beside this build.
+    public static final int OLDEST_FORMAT = 5;
 
     public static final String GROUP = GroupFormat.SETTING;
     public static final String MEMBER = "format.member.";
 
     /// The format with which the cluster was founded. Releases before format 4 did not write it.
     public static final String FOUNDED = "format.founded";
-
-    /// The format that the cluster has left without waiting for its members.
-    private static final String RAISED_FROM = "format.raised_from";
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Logger LOG = LoggerFactory.getLogger(FormatGate.class);
@@ -84,11 +82,6 @@ public final class FormatGate {
         }
         var command = CommandCodec.decode(ByteBuffer.wrap(call.command()));
         return !(command instanceof PutSetting || command instanceof NodeStart);
-    }
-
-    /// Returns whether nodes that cannot read [#OLDEST_FORMAT] may still return.
-    public boolean mayHaveOldNodes() {
-        return !isSupported() || setting(gateway.store(), RAISED_FROM) != null;
     }
 
     /// Returns the group's format.
@@ -145,12 +138,8 @@ public final class FormatGate {
         }
         var stored = setting(gateway.store(), GROUP);
         int current = parse(stored);
-        if (current < OLDEST_FORMAT && !hasOrigin()) {
-            boolean isNew = stored == null && (isFounder || gateway.since() == 1);
-            write(
-                    isNew ? FOUNDED : RAISED_FROM,
-                    Integer.toString(isNew ? Feature.NEWEST_FORMAT : current),
-                    null);
+        if (stored == null && !wasFoundedWithLeases() && (isFounder || gateway.since() == 1)) {
+            write(FOUNDED, Integer.toString(Feature.NEWEST_FORMAT), null);
             return;
         }
         int next = current < OLDEST_FORMAT ? first() : common(current, runningFormat);
@@ -169,10 +158,6 @@ public final class FormatGate {
     /// Returns the first format in which the cluster writes.
     private int first() {
         return Math.max(OLDEST_FORMAT, parse(setting(gateway.store(), FOUNDED)));
-    }
-
-    private boolean hasOrigin() {
-        return wasFoundedWithLeases() || setting(gateway.store(), RAISED_FROM) != null;
     }
 
     private int common(int current, ToIntFunction<Member> runningFormat) {

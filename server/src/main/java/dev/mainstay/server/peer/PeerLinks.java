@@ -12,7 +12,6 @@ import dev.mainstay.consensus.ReadIndexRounds;
 import dev.mainstay.server.gateway.Leases.Answer;
 import dev.mainstay.server.gateway.PeerCalls;
 import dev.mainstay.server.gateway.PendingCommand;
-import dev.mainstay.server.release.Build;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.support.Deadline;
 import io.grpc.Channel;
@@ -372,8 +371,8 @@ public final class PeerLinks implements Peers, PeerCalls {
             var r =
                     blockingStub(member, timeout)
                             .report(ReportRequest.newBuilder().setGroup(group).build());
-            if (r.getVersion().equals(Build.UNNUMBERED)) {
-                // A member of such an old release gets no entries, and so counts as down.
+            if (r.getFormat() == 0) {
+                // A member of a release before 0.5 gets no entries, and so counts as down.
                 return Optional.empty();
             }
             return Optional.of(

@@ -13,9 +13,6 @@ public record Build(String version, @Nullable String commit) {
 
     private static final String UNKNOWN = "unknown";
 
-    /// What the releases 0.1 to 0.3 all call themselves.
-    public static final String UNNUMBERED = "0.1.0-SNAPSHOT";
-
     private static final Properties INFO = readInfo();
 
     /// The build that this process runs.

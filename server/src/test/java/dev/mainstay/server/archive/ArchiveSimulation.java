@@ -132,10 +132,6 @@ final class ArchiveSimulation implements RecoveryProgress, AutoCloseable {
         primary = new SimulatedCluster(world, 7, false, world.newDirectory(), new ModelHistory());
         firstSteps.put(primary, 0);
         primary.elect();
-        if (seed % 3 != 0) {
-            // The other seeds name their files as during an upgrade from release 0.4.
-            primary.raiseFormat();
-        }
     }
 
     private Path writeConfig(Path folder) throws IOException {

@@ -152,7 +152,6 @@ class LeaderArchiverTest implements RecoveryProgress {
 
     @Test
     void aBaseBackup_staysWhole_ifTheDeletionsOfAFormerLeaderArriveAfterIt() throws IOException {
-        cluster.raiseFormat();
         var own = new ArchiveFolder(files, cluster.status().timeline());
         // Without its manifest, the base backup's files are obsolete, though the state has some.
         var older = own.backups().getLast();
@@ -175,7 +174,6 @@ class LeaderArchiverTest implements RecoveryProgress {
     /// Has the member freeze just before it writes a manifest, while a leader prunes the uploaded
     /// files. Returns the files whose deletions are still on their way.
     private Set<Path> writeLateManifest(ArchiveFolder own) throws IOException {
-        cluster.raiseFormat();
         clock.addAndGet(40_000_000);
         cluster.commit(random);
         cluster.runLeader();
@@ -262,7 +260,6 @@ class LeaderArchiverTest implements RecoveryProgress {
 
     @Test
     void aBaseBackup_reusesTheFilesOfEarlierGenerations_andVerifies() throws IOException {
-        cluster.raiseFormat();
         var own = new ArchiveFolder(files, cluster.status().timeline());
         for (int i = 0; i < 3; i++) {
             own.touch(BackupManifest.CONTENTS + "/unused");

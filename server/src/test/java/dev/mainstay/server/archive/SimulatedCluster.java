@@ -19,7 +19,6 @@ import dev.mainstay.server.backup.StateImage;
 import dev.mainstay.server.config.ArchiveAccess;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.follow.ArchiveStandby;
-import dev.mainstay.server.gateway.FormatGate;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Members;
 import dev.mainstay.server.gateway.Outcome;
@@ -28,7 +27,6 @@ import dev.mainstay.server.gateway.WriteFence;
 import dev.mainstay.server.group.ArchiveFork;
 import dev.mainstay.server.group.Epochs;
 import dev.mainstay.server.site.PromotionSteps;
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.apply.Fence;
 import dev.mainstay.statemachine.command.Command;
@@ -393,11 +391,6 @@ final class SimulatedCluster implements AutoCloseable {
     void withdrawRequest() throws IOException {
         var withdrawn = ArchiveStatus.Backup.NONE.withRequest(status().backup().request());
         state.update(term, status -> status.with(withdrawn));
-    }
-
-    void raiseFormat() {
-        var text = FormatGate.text(Feature.NEWEST_FORMAT).getBytes(StandardCharsets.UTF_8);
-        var _ = write(new Command.PutSetting(newId(), revision(), FormatGate.GROUP, text, null));
     }
 
     void runVerifier() throws IOException {

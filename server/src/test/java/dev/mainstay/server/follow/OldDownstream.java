@@ -4,7 +4,7 @@ import dev.mainstay.consensus.Member;
 import io.grpc.Channel;
 import java.util.List;
 
-/// Pulls entries without naming a format, as a cascading replica of release 0.3 does.
+/// Pulls entries without naming a format, as a cascading replica of release 0.4 does.
 public final class OldDownstream {
 
     private OldDownstream() {}

@@ -6,11 +6,10 @@ import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.Grants;
 import dev.mainstay.sql.catalog.Privileges;
 import dev.mainstay.sql.kind.AclKind;
-import dev.mainstay.sql.txn.MemoryReplica;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Privileges on built-in objects beside release 0.4, and in its data.
+/// Privileges on built-in objects in the data of release 0.4.
 class PrivilegesUpgradeTest {
 
     @Test
@@ -40,11 +39,9 @@ class PrivilegesUpgradeTest {
     }
 
     @Test
-    void anOldGrantOnACatalog_leavesItPublic_andARevokeWaitsForTheUpgrade() {
-        var replica = new MemoryReplica();
-        try (var server = new MemoryServer(replica.newTransactionManager());
+    void anOldGrantOnACatalog_leavesItPublic_untilARevoke() {
+        try (var server = new MemoryServer();
                 var connection = server.connect()) {
-            replica.setFormat(4);
             new OldData(server)
                     .put(
                             new Grants(
@@ -57,20 +54,11 @@ class PrivilegesUpgradeTest {
                             connection.ask(
                                     """
                                     create role ann; set role ann; select from pg_proc limit 0; reset role;
-                                    grant select on pg_proc to ann; create extension pgcrypto
+                                    grant select on pg_proc to ann
                                     """))
                     .doesNotContain("! ");
-            for (var sql :
-                    List.of(
-                            "revoke select on pg_proc from public",
-                            "revoke execute on all functions in schema public from public",
-                            "revoke execute on function md5(text) from public",
-                            "alter system set ha.createrole_rules = 18")) {
-                replica.setFormat(4);
-                assertThat(connection.ask(sql)).startsWith("! 55000");
-                replica.setFormat(5);
-                assertThat(connection.ask(sql)).doesNotContain("! ");
-            }
+            connection.ask("revoke select on pg_proc from public; create role bob; set role bob");
+            assertThat(connection.ask("select from pg_proc limit 0")).startsWith("! 42501");
         }
     }
 }

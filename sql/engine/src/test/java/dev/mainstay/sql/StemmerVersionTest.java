@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.sql.session.client.Login;
-import dev.mainstay.sql.txn.MemoryReplica;
 import java.io.ByteArrayInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -31,8 +30,7 @@ class StemmerVersionTest {
                     + " $1);";
 
     private TextClient client = new TextClient();
-    private final MemoryReplica replica = new MemoryReplica();
-    private final MemoryServer server = new MemoryServer(replica.newTransactionManager());
+    private final MemoryServer server = new MemoryServer();
 
     @AfterEach
     void close() {
@@ -81,14 +79,12 @@ class StemmerVersionTest {
     }
 
     @Test
-    void theOwnersChoice_andAnUnfinishedUpgrade_keepTheStemsOf15() {
+    void theOwnersChoice_keepsTheStemsOf15() {
         run(
                 "create database a",
                 "alter database a set ha.stemmer_version = 15",
                 "alter database a set ha.postgres_version = 18");
         assertThat(ask("a", STEMS)).contains("'ad'|15");
-        replica.setFormat(4);
-        assertThat(ask("a", "alter database a set ha.stemmer_version = 18")).startsWith("! 55000");
     }
 
     private String count(String query) {

@@ -2,10 +2,7 @@ package dev.mainstay.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.sql.txn.MemoryReplica;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// Definitions that call a function which this build, or release 0.4, cannot run.
@@ -25,8 +22,6 @@ class StoredCallsTest {
                     "create procedure i() language plpgsql as $$begin execute 'select %s(1)';"
                             + " end$$");
 
-    private final MemoryReplica replica = new MemoryReplica();
-
     @Test
     void aMissingFunction_getsAWarning_butNoOtherUseOfItsName() {
         try (var session = new UndoSession()) {
@@ -42,25 +37,6 @@ class StoredCallsTest {
                         execute 'select 1'; raise 'in line (%)', 1; end$$
                     """;
             assertThat(session.notices(harmless)).isEmpty();
-        }
-    }
-
-    @Test
-    void whatTheLastReleaseLacks_isStoredOnlyAfterTheUpgrade() {
-        var statements = new ArrayList<>(DEFINITIONS);
-        statements.add("create view secret as select pgp_sym_encrypt('a', 'k')");
-        Stream.of("cube", "earthdistance", "tablefunc")
-                .forEach(name -> statements.add("create extension " + name));
-        try (var server = new MemoryServer(replica.newTransactionManager(8_000));
-                var session = server.connect()) {
-            session.ask("create extension pgcrypto");
-            for (var statement : statements) {
-                var sql = statement.replace("%s", "pg_column_size");
-                replica.setFormat(4);
-                assertThat(session.ask(sql)).as(sql).contains("! 55000");
-                replica.setFormat(5);
-                assertThat(session.ask(sql)).startsWith("CREATE");
-            }
         }
     }
 }

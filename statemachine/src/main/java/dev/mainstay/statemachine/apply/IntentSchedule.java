@@ -16,7 +16,7 @@ import java.util.List;
 /// commit that does not depend on the intents that the entry itself has staged or committed.
 public final class IntentSchedule {
     public static final int SHARED_KEYS = 512;
-    public static final int SHARING_FORMAT = 5;
+    private static final int SHARING_FORMAT = 5;
 
     private final List<Command> entry;
     private final boolean isShared;

@@ -5,28 +5,21 @@ import dev.mainstay.server.gateway.FormatGate;
 import dev.mainstay.server.peer.ReportResponse;
 import dev.mainstay.server.release.Build;
 import java.util.Collection;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executors;
 
-/// Asks running nodes for their versions, and refuses those beside which this build cannot run.
+/// Asks running nodes for their cluster's format, and refuses to run beside them if that is too
+/// old.
+///
+/// Below [FormatGate#OLDEST_FORMAT], only nodes of this version may run, and their leader raises
+/// the format. A node of the last release could pass the entries of that format on to an older one.
 public final class NeighbourCheck {
-
-    static final String OLD_RELEASE = "runs a release before 0.4";
-    private static final String UNFINISHED = "runs 0.4, but has not finished its upgrade";
 
     private NeighbourCheck() {}
 
     /// Blocks for seconds at most. A node that does not answer is no obstacle.
-    ///
-    /// @param hasOldFormat whether the caller knows that the cluster's format is too old. Release
-    ///   0.4 does not report the format
-    public static void require(
-            ConnectionOptions access,
-            long group,
-            Collection<String> addresses,
-            boolean hasOldFormat)
+    public static void require(ConnectionOptions access, long group, Collection<String> addresses)
             throws CommandFailure {
         var reports = new ConcurrentSkipListMap<String, ReportResponse>();
         try (var calls = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -35,7 +28,21 @@ public final class NeighbourCheck {
                         () -> ask(at, access, group).ifPresent(report -> reports.put(at, report)));
             }
         }
-        judge(reports, hasOldFormat);
+        // An upgraded cluster ignores a member that returns with its old build.
+        if (reports.values().stream().anyMatch(NeighbourCheck::isUpgraded)) {
+            return;
+        }
+        for (var node : reports.entrySet()) {
+            if (!Build.parse(node.getValue().getVersion())
+                    .version()
+                    .equals(Build.CURRENT.version())) {
+                throw refusal(node.getKey());
+            }
+        }
+    }
+
+    static boolean isUpgraded(ReportResponse report) {
+        return report.getFormat() >= FormatGate.OLDEST_FORMAT;
     }
 
     private static Optional<ReportResponse> ask(
@@ -47,28 +54,11 @@ public final class NeighbourCheck {
         }
     }
 
-    static void judge(Map<String, ReportResponse> reports, boolean hasOldFormat)
-            throws CommandFailure {
-        // An upgraded cluster ignores a member that returns with its old build.
-        if (reports.values().stream()
-                .anyMatch(report -> report.getFormat() >= FormatGate.OLDEST_FORMAT)) {
-            return;
-        }
-        for (var node : reports.entrySet()) {
-            if (node.getValue().getVersion().equals(Build.UNNUMBERED)) {
-                throw refusal(node.getKey(), OLD_RELEASE);
-            }
-            if (hasOldFormat && node.getValue().getFormat() == 0) {
-                throw refusal(node.getKey(), UNFINISHED);
-            }
-        }
-    }
-
-    static CommandFailure refusal(String address, String reason) {
+    static CommandFailure refusal(String address) {
         return new CommandFailure(
-                ("the node at %s %s, and version %s cannot run beside it. Either stop all nodes and"
-                     + " start them with the new version, or upgrade node by node through each"
-                     + " release, and let each upgrade finish")
-                        .formatted(address, reason, Build.CURRENT.version()));
+                ("the node at %s has not finished an upgrade to 0.5, and version %s cannot run"
+                     + " beside it. Either stop all nodes and start them with the new version, or"
+                     + " upgrade node by node through each release, and let each upgrade finish")
+                        .formatted(address, Build.CURRENT.version()));
     }
 }

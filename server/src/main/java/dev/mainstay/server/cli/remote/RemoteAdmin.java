@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
@@ -320,7 +321,7 @@ public final class RemoteAdmin implements AutoCloseable {
                 throw new CommandFailure(endpoint + ": " + e.getMessage());
             }
             if (cause.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
-                throw NeighbourCheck.refusal(endpoint, NeighbourCheck.OLD_RELEASE);
+                throw NeighbourCheck.refusal(endpoint);
             }
             throw failure(cause);
         }
@@ -339,13 +340,13 @@ public final class RemoteAdmin implements AutoCloseable {
     /// Fails if a new node of this build cannot run beside the node's cluster.
     public void requireSupported() throws CommandFailure {
         var probe = probe(0);
-        var report = report(probe.cluster());
-        NeighbourCheck.judge(
-                Map.of(endpoint, report), !probe.isSupported() && probe.position().revision() > 1);
-        if (report.getFormat() == 0) {
-            // Release 0.4 does not report its format, but an old member shows that it is too low.
-            var members = probe.state().primary().members().stream().map(Member::grpcAddress);
-            NeighbourCheck.require(access, probe.cluster(), members.toList(), false);
+        if (!NeighbourCheck.isUpgraded(report(probe.cluster()))) {
+            var addresses = new TreeSet<>(Set.of(endpoint));
+            probe.state()
+                    .primary()
+                    .members()
+                    .forEach(member -> addresses.add(member.grpcAddress()));
+            NeighbourCheck.require(access, probe.cluster(), addresses);
         }
     }
 

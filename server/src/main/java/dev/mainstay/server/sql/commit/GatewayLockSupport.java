@@ -1,14 +1,12 @@
 package dev.mainstay.server.sql.commit;
 
 import dev.mainstay.consensus.Member;
-import dev.mainstay.server.gateway.FormatGate;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Readiness;
 import dev.mainstay.server.gateway.WakeUp;
 import dev.mainstay.server.sql.remote.LeaderLink;
 import dev.mainstay.server.sql.remote.RemoteSessionService;
 import dev.mainstay.sql.txn.store.TransactionStatus;
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.support.Deadline;
 import java.time.Duration;
@@ -22,12 +20,10 @@ final class GatewayLockSupport implements LeaderLink.LocalStore, RemoteSessionSe
     private static final Duration PROOF_TIMEOUT = Duration.ofSeconds(1);
 
     private final Gateway gateway;
-    private final FormatGate formats;
     private final GatewayWaits waits;
 
-    GatewayLockSupport(Gateway gateway, FormatGate formats, GatewayWaits waits) {
+    GatewayLockSupport(Gateway gateway, GatewayWaits waits) {
         this.gateway = gateway;
-        this.formats = formats;
         this.waits = waits;
     }
 
@@ -78,11 +74,6 @@ final class GatewayLockSupport implements LeaderLink.LocalStore, RemoteSessionSe
     @Override
     public boolean hasCommitted(TxnId id) {
         return TransactionStatus.of(gateway.store().verdict(id)) == TransactionStatus.COMMITTED;
-    }
-
-    @Override
-    public boolean allows(Feature feature) {
-        return formats.allows(feature);
     }
 
     @Override

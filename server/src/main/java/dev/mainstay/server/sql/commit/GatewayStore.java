@@ -65,14 +65,9 @@ public final class GatewayStore implements ReplicatedStore {
         views = new ReadViews(gateway, link, waits);
         standbyWait = new StandbyWait(gateway, link);
         recovery = new LockRecovery(gateway, link, this::hasLeader);
-        lockSupport = new GatewayLockSupport(gateway, formats, waits);
+        lockSupport = new GatewayLockSupport(gateway, waits);
         pacing = new BulkPacing(gateway, link, timeout);
-        intents =
-                new IntentCommands(
-                        gateway,
-                        pacing::await,
-                        () -> formats.allows(Feature.SHARED_INTENT_ENTRIES),
-                        timeout);
+        intents = new IntentCommands(gateway, pacing::await, timeout);
         commits = new CommitSender(gateway, formats, waits, pacing, asyncCommits);
         link.attach(recovery::nodeStatus);
     }

@@ -48,6 +48,10 @@ final class IntentCommands {
 
     private static final int ALL_KEYS = IntentSchedule.SHARED_KEYS;
 
+    /// How many transactions are folded at a time: one, unless the thresholds make a fold so small
+    /// that several fit into half of an entry.
+    private static final int FOLDS_PER_ENTRY = Math.max(1, ALL_KEYS / 2 / FOLD_KEYS);
+
     /// A smaller command costs no more than a short transaction.
     static final long BUDGETED_BYTES_MIN = 8 << 10;
 
@@ -57,7 +61,6 @@ final class IntentCommands {
     private final Gateway gateway;
     private final LongConsumer pacing;
     private final Duration timeout;
-    private final BooleanSupplier canShareEntries;
 
     /// Has a permit for each key that commands in flight may handle. A large command takes all.
     private final FifoPermits keysInFlight = new FifoPermits(ALL_KEYS);
@@ -71,12 +74,7 @@ final class IntentCommands {
     private record Progress(int parts, long nanos) {}
 
     /// @param pacing waits until the members can take so many bytes
-    IntentCommands(
-            Gateway gateway,
-            LongConsumer pacing,
-            BooleanSupplier canShareEntries,
-            Duration timeout) {
-        this.canShareEntries = canShareEntries;
+    IntentCommands(Gateway gateway, LongConsumer pacing, Duration timeout) {
         this.gateway = gateway;
         this.pacing = pacing;
         this.timeout = timeout;
@@ -85,7 +83,7 @@ final class IntentCommands {
     /// See `ReplicatedStore.stageIntents`.
     Verdict stage(long txn, int part, List<Intent> intents, long bytes) {
         BooleanSupplier mustFold =
-                () -> part == 0 && unfolded().size() >= UNFOLDED_MAX + foldsPerEntry() - 1;
+                () -> part == 0 && unfolded().size() >= UNFOLDED_MAX + FOLDS_PER_ENTRY - 1;
         int needed = permitsFor(bytes >= BUDGETED_BYTES_MIN ? ALL_KEYS : intents.size());
         while (true) {
             int permits = acquire(() -> mustFold.getAsBoolean() ? ALL_KEYS : needed);
@@ -151,7 +149,7 @@ final class IntentCommands {
     private void foldAll() {
         try {
             while (isFoldDue()) {
-                int permits = acquire(() -> permitsFor(foldsPerEntry() * FOLD_KEYS));
+                int permits = acquire(() -> permitsFor(FOLDS_PER_ENTRY * FOLD_KEYS));
                 try {
                     foldNext(Comparator.comparingLong(IntentSet::revision));
                 } finally {
@@ -174,19 +172,13 @@ final class IntentCommands {
         return gateway.store().intentSets().stream().filter(IntentSet::isCommitted).toList();
     }
 
-    /// Returns how many transactions are folded at a time: one, unless the thresholds make a fold
-    /// so small that several fit into half of an entry.
-    private int foldsPerEntry() {
-        return canShareEntries.getAsBoolean() ? Math.max(1, ALL_KEYS / 2 / FOLD_KEYS) : 1;
-    }
-
     /// Folds some intents of the transactions that are first in `order`. A session must hold all
     /// permits, or else all waiting sessions would choose the same transactions.
     private void foldNext(Comparator<IntentSet> order) {
         var first =
                 unfolded().stream()
                         .sorted(order)
-                        .limit(foldsPerEntry())
+                        .limit(FOLDS_PER_ENTRY)
                         .map(IntentSet::txn)
                         .toList();
         if (!first.isEmpty()) {
@@ -214,8 +206,8 @@ final class IntentCommands {
         return outcomes.stream().map(CommitVerdicts::ofPart).toList();
     }
 
-    private int permitsFor(int keys) {
-        return canShareEntries.getAsBoolean() ? Math.min(keys, ALL_KEYS) : ALL_KEYS;
+    private static int permitsFor(int keys) {
+        return Math.min(keys, ALL_KEYS);
     }
 
     private int acquire(IntSupplier permits) {

@@ -6,7 +6,6 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.txn.lock.LockLease;
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.sql.txn.lock.LockOwner.LostException;
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.support.Deadline;
@@ -160,9 +159,6 @@ public final class LeaderLink implements AutoCloseable {
 
         /// Returns whether this node has applied a successful commit with this id.
         boolean hasCommitted(TxnId id);
-
-        /// Returns whether every member knows a feature.
-        boolean allows(Feature feature);
     }
 
     /// Opens a view of the newest state of `leader`, which the caller closes. Throws

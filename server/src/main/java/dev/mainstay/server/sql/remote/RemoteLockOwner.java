@@ -13,7 +13,6 @@ import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.LockStatus;
 import dev.mainstay.sql.txn.lock.QueuedCommit;
 import dev.mainstay.sql.txn.lock.RowPosition;
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
@@ -208,9 +207,7 @@ final class RemoteLockOwner implements LockOwner {
 
     @Override
     public @Nullable QueuedCommit takeEarly(LockRequest request, long timeoutNanos) {
-        return store.allows(Feature.ROUTED_EARLY_RELEASE)
-                ? stream.offers.take(number, request.key(), () -> askEarly(request, timeoutNanos))
-                : LockOwner.super.takeEarly(request, timeoutNanos);
+        return stream.offers.take(number, request.key(), () -> askEarly(request, timeoutNanos));
     }
 
     private @Nullable TxnId askEarly(LockRequest request, long timeoutNanos) {

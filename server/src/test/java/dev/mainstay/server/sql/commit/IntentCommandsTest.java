@@ -30,8 +30,7 @@ class IntentCommandsTest {
     private final FakeGateway gateway = new FakeGateway();
     private final AtomicInteger proposals = new AtomicInteger();
     private volatile CompletableFuture<Void> pacing = CompletableFuture.completedFuture(null);
-    private final IntentCommands intents =
-            new IntentCommands(gateway, _ -> pace(), () -> true, TIMEOUT);
+    private final IntentCommands intents = new IntentCommands(gateway, _ -> pace(), TIMEOUT);
 
     @AfterEach
     void close() {

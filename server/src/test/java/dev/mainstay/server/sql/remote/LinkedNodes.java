@@ -5,7 +5,6 @@ import dev.mainstay.consensus.MemberId;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.txn.store.TransactionStatus;
-import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.command.TxnId;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
@@ -152,11 +151,6 @@ final class LinkedNodes implements LeaderLink.LocalStore, RemoteSessionService.L
     @Override
     public boolean hasCommitted(TxnId id) {
         return first.status(id) == TransactionStatus.COMMITTED;
-    }
-
-    @Override
-    public boolean allows(Feature feature) {
-        return second.allows(feature);
     }
 
     @Override

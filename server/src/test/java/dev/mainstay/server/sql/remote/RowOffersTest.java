@@ -212,17 +212,4 @@ class RowOffersTest {
         assertTakesOffer(next, DOUBLE);
         assertBothCommit(held);
     }
-
-    @Test
-    void duringAnUpgrade_theLeaderGetsNoNewRequest() {
-        nodes.second.setFormat(4);
-        var held = queueCommit();
-
-        var answer = blocked(next, DOUBLE);
-        mayCommit.complete(true);
-
-        assertThat(answer.join()).isEqualTo(UPDATED);
-        assertBothCommit(held);
-        assertThat(nodes.network.sent).doesNotContain(Op.OFFER, Op.TAKE_EARLY);
-    }
 }

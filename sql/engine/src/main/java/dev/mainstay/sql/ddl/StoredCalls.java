@@ -11,15 +11,10 @@ import dev.mainstay.statemachine.Feature;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 
 /// Checks the functions that the definitions of one statement call. A missing function gets a
 /// warning and no error, so that a dump loads even if one of its objects cannot be used.
 public final class StoredCalls implements DefinitionChecks {
-
-    /// The keys of the built-in functions that release 0.4 lists, but cannot run.
-    private static final Pattern OF_FORMAT_5 =
-            Pattern.compile("pg_column_size|pg_(en|de)crypt(_iv)?|pg_(de)?armor|pgp_.*");
 
     private final ObjectLocks locks;
     private final Consumer<Feature> require;
@@ -41,8 +36,6 @@ public final class StoredCalls implements DefinitionChecks {
     public void call(Procedure function) {
         if (function.isMissing()) {
             warn(function.name());
-        } else if (OF_FORMAT_5.matcher(function.source()).matches()) {
-            require.accept(Feature.NEW_FUNCTIONS);
         } else if (function.source().equals("ha_outcome_since")) {
             require.accept(Feature.OUTCOME_SINCE);
         }
@@ -55,9 +48,7 @@ public final class StoredCalls implements DefinitionChecks {
             var candidates = ProcedureCatalog.named(catalog, name);
             if (CalledNames.isXmlForm(name)) {
                 warn(name);
-            } else if (candidates.stream()
-                    .allMatch(one ->
-                            one.isMissing() || OF_FORMAT_5.matcher(one.source()).matches())) {
+            } else if (candidates.stream().allMatch(Procedure::isMissing)) {
                 candidates.forEach(this::call);
             }
         }

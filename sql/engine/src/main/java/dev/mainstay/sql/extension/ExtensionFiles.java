@@ -52,7 +52,7 @@ public final class ExtensionFiles {
     }
 
     /// Returns whether the paths name resources beside this class, and not files.
-    public boolean isBundled() {
+    private boolean isBundled() {
         return Extensions.BUNDLED.containsKey(name);
     }
 

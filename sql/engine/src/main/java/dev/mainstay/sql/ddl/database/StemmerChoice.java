@@ -14,7 +14,6 @@ import dev.mainstay.sql.ddl.StoredSettings;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.setting.ServerVersion;
 import dev.mainstay.sql.table.rewrite.StorageTransfer;
-import dev.mainstay.statemachine.Feature;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -61,9 +60,7 @@ public final class StemmerChoice {
         }
         var value = StoredSettings.value(set);
         boolean isBoth = value.equals("both");
-        if (isBoth || value.equals("18")) {
-            ddl.context.transaction().store().require(Feature.STEMMERS_18);
-        } else if (!value.equals("15")) {
+        if (!isBoth && !value.equals("15") && !value.equals("18")) {
             throw SqlErrors.invalidParameter(
                             "invalid value for parameter \"%s\": \"%s\""
                                     .formatted(PgDatabase.STEMMER_VERSION, value))
@@ -110,7 +107,6 @@ public final class StemmerChoice {
     }
 
     private void followVersion(PgDatabase database) {
-        ddl.context.transaction().store().require(Feature.STEMMERS_18);
         ddl.put(database.withHasStems18(!database.hasStems18()));
     }
 

@@ -14,7 +14,6 @@ import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.function.Extensions;
 import dev.mainstay.sql.function.OperatorCatalog;
-import dev.mainstay.statemachine.Feature;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -47,9 +46,6 @@ public final class ExtensionDdl {
         if (version != null
                 && !Extensions.namesVersion(version, available.oid(), available.version())) {
             throw noInstallPath(name, version);
-        }
-        if (name.equals("cube")) {
-            ddl.context.transactions().store().require(Feature.NEW_EXTENSIONS);
         }
         int namespace = ddl.creationNamespace(schema);
         checkNamesAreFree(available.oid(), namespace);

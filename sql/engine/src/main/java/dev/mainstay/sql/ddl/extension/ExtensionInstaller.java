@@ -18,7 +18,6 @@ import dev.mainstay.sql.extension.ExtensionFolders;
 import dev.mainstay.sql.function.Extensions;
 import dev.mainstay.sql.function.Statements;
 import dev.mainstay.sql.type.IdentifierQuoting;
-import dev.mainstay.statemachine.Feature;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -137,9 +136,6 @@ public final class ExtensionInstaller {
 
     private void install(String name, @Nullable String wanted, boolean ifNotExists) {
         var files = files(name);
-        if (files.isBundled()) {
-            context.transactions().store().require(Feature.NEW_EXTENSIONS);
-        }
         var version = version(files, wanted);
         var path = files.versions().installPath(version);
         if (path == null) {

@@ -14,7 +14,6 @@ import dev.mainstay.sql.setting.Setting;
 import dev.mainstay.sql.setting.SettingList;
 import dev.mainstay.sql.setting.SettingRules;
 import dev.mainstay.sql.setting.StandbyNames;
-import dev.mainstay.statemachine.Feature;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
@@ -60,9 +59,6 @@ public final class AlterSystem {
                 && !(isReset
                         && RoleSettings.stored(ddl.view(), RoleSettings.SYSTEM, name) != null)) {
             checkChangeable(find(name), name);
-        }
-        if (RolePermissions.RULES.equalsIgnoreCase(name)) {
-            ddl.context.transaction().store().require(Feature.CREATEROLE_RULES);
         }
         new RoleDdl(ddl)
                 .set(

@@ -138,13 +138,6 @@ public final class GrantDdl {
                 .toList();
     }
 
-    /// Of the built-in functions, release 0.4 obeys the ACL only for those of `amcheck`.
-    private static boolean needsFormat5(Target target) {
-        var function =
-                target.kind() == AclKind.FUNCTION ? BuiltInProcedures.of(target.object()) : null;
-        return function != null && !function.name().startsWith("bt_index_");
-    }
-
     private Target target(ObjectType type, ObjectWithArgs object) {
         var names = object.names();
         return switch (type) {
@@ -293,9 +286,6 @@ public final class GrantDdl {
         }
         boolean revokesPublic =
                 SystemRelationGrants.lacksPublic(changed.grants(), target, ddl.view());
-        if (revokesPublic || needsFormat5(target)) {
-            ddl.context.transaction().store().require(Feature.BUILT_IN_PRIVILEGES);
-        }
         var known = ddl.view().grants(target.catalog(), target.object(), target.column());
         if (target.kind() == AclKind.LARGE_OBJECT) {
             new LargeObjectDdl(ddl).storeGrants(target.object(), changed.grants());

@@ -8,7 +8,6 @@ import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
-import dev.mainstay.statemachine.Feature;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -32,7 +31,6 @@ final class LibrarySymbols {
         if (!ddl.permissions().isSuperuser()) {
             throw SqlErrors.denied("permission denied for language c");
         }
-        ddl.context.transactions().store().require(Feature.NEW_EXTENSIONS);
         var expected = PARAMETERS.get(symbol);
         if (expected == null) {
             throw SqlErrors.undefinedFunction(

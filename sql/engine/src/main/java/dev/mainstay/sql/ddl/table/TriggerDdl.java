@@ -25,7 +25,6 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.sql.type.Oids;
-import dev.mainstay.statemachine.Feature;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -84,7 +83,7 @@ public final class TriggerDdl {
                         TransitionTables.name(statement, false),
                         TransitionTables.name(statement, true),
                         statement.timing() == TriggerTiming.INSTEAD_OF,
-                        runsAsWriter()));
+                        ddl.backend().ddlRules().isAtLeast(DdlRules.V18)));
         draft.triggers.sort(Comparator.comparing(Trigger::name));
         var references = new ArrayList<Reference>();
         if (when != null) {
@@ -336,10 +335,5 @@ public final class TriggerDdl {
                 name == null || trigger.name().equals(name)
                         ? with(trigger, trigger.name(), enabled)
                         : trigger);
-    }
-
-    private boolean runsAsWriter() {
-        return ddl.backend().ddlRules().isAtLeast(DdlRules.V18)
-                && ddl.context.transaction().store().allows(Feature.TRIGGER_ROLES);
     }
 }
