@@ -344,18 +344,6 @@ class StaleIndexEntriesTest {
     }
 
     @Test
-    void aReplacedFunction_rebuildsItsIndexes_orIsRefused() {
-        var replace =
-                "create or replace function day_of(timestamptz) returns date immutable language sql"
-                        + " as ";
-        run(replace + "'select $1::date + 1'");
-        assertThat(values("select id from t where tenant = 4 and day_of(at) = '2024-01-02'"))
-                .isEqualTo("4");
-        assertThat(ask(replace + "'select $1::date + 1 / 0'")).startsWith("! 22012");
-        assertThat(values("select count(*) from pg_index where not indisvalid")).isEqualTo("0");
-    }
-
-    @Test
     void indexWithInclude_ofFormat3_storesItsValuesOnlyAfterReindex() {
         run(
                 "create table covered (k int, v text); create index covering on covered (k) include"

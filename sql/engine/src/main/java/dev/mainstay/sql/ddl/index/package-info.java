@@ -3,7 +3,7 @@
 ///
 /// - The parts of an index: [OperatorClasses], [IndexCollations].
 /// - Constraints that have an index: [KeyConstraintDdl], [ExclusionDdl].
-/// - Rebuilding: [Reindex], [FunctionIndexes].
+/// - Rebuilding: [Reindex].
 @NullMarked
 package dev.mainstay.sql.ddl.index;
 

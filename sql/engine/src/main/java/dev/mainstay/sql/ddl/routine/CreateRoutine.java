@@ -21,7 +21,6 @@ import dev.mainstay.sql.ddl.RoutineNames;
 import dev.mainstay.sql.ddl.ScriptMembers;
 import dev.mainstay.sql.ddl.StandardBody;
 import dev.mainstay.sql.ddl.StoredSqlWriter;
-import dev.mainstay.sql.ddl.index.FunctionIndexes;
 import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
@@ -324,7 +323,6 @@ public final class CreateRoutine {
         }
         draft.oid(known.oid()).owner(known.owner());
         put(draft);
-        new FunctionIndexes(ddl).rebuild(known, draft.build());
     }
 
     /// Returns the error message if the replacement changes something that callers rely on, else
@@ -374,6 +372,5 @@ public final class CreateRoutine {
         var draft = routine.with();
         new RoutineOptions(ddl, draft).set(statement.actions());
         ddl.put(draft.build());
-        new FunctionIndexes(ddl).rebuild(routine, draft.build());
     }
 }
