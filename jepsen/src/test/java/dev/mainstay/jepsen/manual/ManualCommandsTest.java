@@ -159,7 +159,7 @@ class ManualCommandsTest {
         var prefixes = matches("`(\\w+_)\\*`", page);
         var scrape =
                 output(shell, "curl -s 127.0.0.1:{$((BASE_PORT + 3)),$((BASE_PORT + 13))}/metrics");
-        assertThat(matches("(?m)^# HELP (\\w+) +(?!Deprecated:|Internal:)\\S", scrape))
+        assertThat(matches("(?m)^# HELP (\\w+) +(?!Internal:)\\S", scrape))
                 .allSatisfy(name -> assertNames(page, "`" + name + "`"));
         assertThat(matches("(?m)^# HELP (\\w+) Internal:", scrape))
                 .allMatch(name -> prefixes.stream().anyMatch(name::startsWith));

@@ -5,11 +5,8 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /// Maps the node's internal metric names to names that follow Prometheus' conventions.
-///
-/// A renamed metric is exported under both names.
 final class MetricNames {
 
     /// Matches the metrics that Ratis keeps for each member.
@@ -22,12 +19,12 @@ final class MetricNames {
     }
 
     /// @param figure the internal name, with its prefix
-    /// @param name the exported name after `mainstay.`; null to keep the internal one
+    /// @param name the exported name after `mainstay.`
     /// @param scale converts the value to the unit in the name
     record Export(
             String figure,
             Kind kind,
-            @Nullable String name,
+            String name,
             double scale,
             Map<String, String> labels,
             String help) {
@@ -196,7 +193,7 @@ final class MetricNames {
     }
 
     private static Export plain(String figure, String help) {
-        return new Export(figure, Kind.GAUGE, null, 1, Map.of(), help);
+        return gauge(figure, figure, help);
     }
 
     private static Export sync(String which) {
@@ -219,17 +216,14 @@ final class MetricNames {
                 "Bytes of the log on disk.");
     }
 
-    /// Returns null for a metric that is exported unchanged.
-    static @Nullable Export of(String figure) {
+    /// A metric that is not listed keeps its internal name.
+    static Export of(String figure) {
         var known = BY_FIGURE.get(figure);
         if (known != null) {
             return known;
         }
         var ofMember = OF_MEMBER.matcher(figure);
-        if (!ofMember.matches()) {
-            return null;
-        }
-        return switch (ofMember.group(2)) {
+        return switch (ofMember.matches() ? ofMember.group(2) : "") {
             case "peerCommitIndex" ->
                     new Export(
                             figure,
@@ -246,7 +240,7 @@ final class MetricNames {
                             1e-9,
                             Map.of("member", ofMember.group(1)),
                             "On the leader: time since a follower last answered.");
-            default -> null;
+            default -> plain(figure, "Internal: for diagnosing Mainstay itself.");
         };
     }
 }

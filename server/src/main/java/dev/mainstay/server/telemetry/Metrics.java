@@ -60,7 +60,7 @@ public final class Metrics implements Gauges {
     private final List<Source> sources = new CopyOnWriteArrayList<>();
     private final List<Runnable> refreshes = new CopyOnWriteArrayList<>();
     private final Map<String, Number> figures = new HashMap<>();
-    private final Map<String, List<Meter>> meters = new HashMap<>();
+    private final Map<String, Meter> meters = new HashMap<>();
 
     private record Source(
             String prefix, Supplier<? extends Map<String, ? extends Number>> figures) {}
@@ -191,7 +191,7 @@ public final class Metrics implements Gauges {
                     .forEach((name, value) -> current.put(source.prefix() + "." + name, value));
         }
         if (!current.keySet().containsAll(figures.keySet())) {
-            meters.values().forEach(shown -> shown.forEach(registry::remove));
+            meters.values().forEach(registry::remove);
             meters.clear();
             figures.clear();
         }
@@ -200,44 +200,23 @@ public final class Metrics implements Gauges {
         return TIMER_COUNT.matcher(registry.scrape()).replaceAll("# HELP $1 $2\n# TYPE $1 summary");
     }
 
-    private List<Meter> register(String figure) {
+    private Meter register(String figure) {
         var export = MetricNames.of(figure);
-        var name = export == null ? null : export.name();
-        if (export == null || name == null) {
-            return List.of(
-                    gaugeOf(
-                            figure,
-                            export == null
-                                    ? "Internal: for diagnosing Mainstay itself."
-                                    : export.help()));
-        }
-        var shown = PREFIX + name;
-        var old = gaugeOf(figure, "Deprecated: see " + shown.replace('.', '_'));
+        var name = PREFIX + export.name();
         var tags = new ArrayList<Tag>();
         export.labels().forEach((key, label) -> tags.add(Tag.of(key, label)));
-        Meter meter =
-                switch (export.kind()) {
-                    case COUNTER ->
-                            FunctionCounter.builder(shown, figures, all -> number(all, figure))
-                                    .description(export.help())
-                                    .tags(tags)
-                                    .register(registry);
-                    case GAUGE ->
-                            Gauge.builder(
-                                            shown,
-                                            figures,
-                                            all -> export.scale() * number(all, figure))
-                                    .description(export.help())
-                                    .tags(tags)
-                                    .register(registry);
-                };
-        return List.of(old, meter);
-    }
-
-    private Gauge gaugeOf(String figure, String help) {
-        return Gauge.builder(PREFIX + figure, figures, all -> number(all, figure))
-                .description(help)
-                .register(registry);
+        return switch (export.kind()) {
+            case COUNTER ->
+                    FunctionCounter.builder(name, figures, all -> number(all, figure))
+                            .description(export.help())
+                            .tags(tags)
+                            .register(registry);
+            case GAUGE ->
+                    Gauge.builder(name, figures, all -> export.scale() * number(all, figure))
+                            .description(export.help())
+                            .tags(tags)
+                            .register(registry);
+        };
     }
 
     private static double number(Map<String, Number> all, String figure) {

@@ -33,7 +33,7 @@ class MetricsTest {
     }
 
     @Test
-    void aFigure_isShownUnderPrometheusConventions_andStillUnderItsOldName() {
+    void aFigure_isShownOnce_underPrometheusConventions() {
         metrics.add(
                 "log",
                 () ->
@@ -48,8 +48,7 @@ class MetricsTest {
                 .contains("# TYPE mainstay_elections_won_total counter")
                 .contains("mainstay_elections_won_total 3.0")
                 .contains("mainstay_member_silent_seconds{member=\"n1\"} 2.0")
-                .contains("mainstay_log_elections_won 3.0")
-                .contains("# HELP mainstay_log_elections_won Deprecated: see");
+                .doesNotContain("mainstay_log_");
     }
 
     @Test
