@@ -9,8 +9,6 @@ tags=(routed sites recovery replication clients faults kernel manual pagila quer
 parts=("${tags[@]}" {queries,schedules}-18 other package deployment rolling rehearsal
   torture{,-five,-shapes,-crashes} mutants kills{,-sql,-routed} soak large-{copies,update,kill,delete}
   simulation simulated-mutants applications-{1,2}{,-18})
-# These names repeat a part, and run only when they are asked for.
-aliases=({queries,schedules,kills}-{1,2} torture-{1,2,3})
 
 # .ci/install puts PostgreSQL 18 here.
 export PG18_BIN=${PG18_BIN:-/opt/mainstay-tests/postgresql-18/bin}
@@ -74,7 +72,6 @@ long_torture() {
     five) run_torture --time 1200 --nodes 5 ;;
     shapes) run_torture --time 600 --cascading 2 ;;
     crashes) run_crash_points --time 300 --cascading 1 ;;
-    [1-3]) run_torture_with_leases "$1" --time 1200 ;;
     *) run_torture_with_leases $RANDOM --time 1200 ;;
   esac
 }
