@@ -1,6 +1,5 @@
 package dev.mainstay.server.discovery;
 
-import com.google.common.base.Strings;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.net.HostAndPort;
@@ -40,7 +39,7 @@ public final class Discovery implements AutoCloseable {
     /// @param authority differs between nodes whose certificate authorities differ
     public record Member(HostAndPort discoveryAddress, String grpcAddress, String authority) {
         private Member(HostAndPort peer, DiscoveryPort.Answer answer) {
-            this(peer, answer.grpcAddress(), Strings.nullToEmpty(answer.authority()));
+            this(peer, answer.grpcAddress(), answer.authority());
         }
     }
 
@@ -92,8 +91,7 @@ public final class Discovery implements AutoCloseable {
                     members.add(new Member(peer, answer));
                 } else if (!answer.peers().equals(peers.toString())) {
                     obstacles.add(peer + " has other peers: " + answer.peers());
-                } else if (!Strings.nullToEmpty(answer.standbyOf())
-                        .equals(config.cluster().standbyOf())) {
+                } else if (!answer.standbyOf().equals(config.cluster().standbyOf())) {
                     obstacles.add(peer + " has another cluster.standby_of");
                 }
             } catch (IOException e) {

@@ -17,7 +17,6 @@ import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,8 +33,8 @@ final class DiscoveryPort implements AutoCloseable {
     /// @param host the answering node's `advertise.host`
     /// @param peers its `cluster.peers`
     /// @param certificates by file name; empty unless they were requested and could be issued
-    /// @param standbyOf its `cluster.standby_of`; null from a node of release 0.3
-    /// @param authority a hash of its certificate authority; null from a node of release 0.3
+    /// @param standbyOf its `cluster.standby_of`
+    /// @param authority a hash of its certificate authority
     record Answer(
             String name,
             String host,
@@ -44,8 +43,8 @@ final class DiscoveryPort implements AutoCloseable {
             boolean isEmpty,
             boolean hasAuthority,
             Map<String, String> certificates,
-            @Nullable String standbyOf,
-            @Nullable String authority) {
+            String standbyOf,
+            String authority) {
         String grpcAddress() {
             return HostAndPort.fromParts(host, grpcPort).toString();
         }

@@ -39,8 +39,8 @@ final class ReadAheadRpc {
 
     private ReadAheadRpc() {}
 
-    /// Runs `done` when all members have answered, or after `atMost`. A member that is down or runs
-    /// an older build reads the ranges when it applies the command.
+    /// Runs `done` when all members have answered, or after `atMost`. A member that is down reads
+    /// the ranges when it applies the command.
     static void ask(
             List<Channel> members, long group, Command command, Duration atMost, Runnable done) {
         var request =

@@ -14,8 +14,8 @@ import org.slf4j.LoggerFactory;
 /// Fences a primary when its archive has the claim of a higher epoch. One thread at a time calls
 /// [#check].
 ///
-/// Followers look too, because their leader may lack the archive or run release 0.4. An archive
-/// that cannot be read fences nobody: commits never depend on it.
+/// Followers look too, because their leader may lack the archive. An archive that cannot be read
+/// fences nobody: commits never depend on it.
 public final class EpochWatch {
 
     private static final Logger LOG = LoggerFactory.getLogger(EpochWatch.class);

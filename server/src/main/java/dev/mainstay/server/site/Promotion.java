@@ -182,9 +182,7 @@ final class Promotion {
                         Comparator.comparing((Probe probe) ->
                                         !Objects.requireNonNull(probe.following()).isReplaceable())
                                 .thenComparingInt(probe -> probe.state().epochs().timeline())
-                                .thenComparingLong(probe -> probe.position().index())
-                                // A node of release 0.4 names no epoch, and would claim none.
-                                .thenComparingLong(Probe::epoch))
+                                .thenComparingLong(probe -> probe.position().index()))
                 .orElseThrow(() ->
                         SiteNode.refusal("no node of the standby has a copy of the data yet"));
     }

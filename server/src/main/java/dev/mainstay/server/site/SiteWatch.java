@@ -76,7 +76,7 @@ public final class SiteWatch {
                 other.epoch() == own.number()
                         ? Boolean.compare(other.holdsClaim(), own.holdsClaim())
                         : Long.compare(other.epoch(), own.number());
-        // The epochs say nothing of a trial, a node of release 0.4, or two rivals without a claim.
+        // The epochs say nothing of a trial, or of two rivals without a claim.
         boolean areOrdered = order != 0 && other.database() == own.databaseId(other.cluster());
         boolean isLater =
                 areOrdered

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// if the connection begins in any other way.
 public final class NoticeRequest extends ByteToMessageDecoder {
 
-    /// Neither TLS nor HTTP begins with this byte, so a node of release 0.3 hangs up.
+    /// Neither TLS nor HTTP begins with this byte.
     private static final byte[] REQUEST = "\5notice\n".getBytes(StandardCharsets.US_ASCII);
 
     private static final int NONCE_BYTES = 64;

@@ -128,7 +128,7 @@ class EpochClaimsTest {
         var forced = promote(11, YieldTo.NOBODY);
         assertThat(claims(first).successor()).isPresent();
         assertThat(claims(forced).successor()).isEmpty();
-        assertThat(forced.outranks(first)).as("for a node of release 0.4").isTrue();
+        assertThat(forced.outranks(first)).isTrue();
     }
 
     @Test

@@ -7,7 +7,6 @@ import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.support.Deadline;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -56,17 +55,6 @@ class SequenceFailoverTest {
     }
 
     @Test
-    void aLeader_dropsItsBlock_whenAnotherNodeWritesInItsTerm() {
-        var older = new MemoryServer(first.newTransactionManager());
-        try (older;
-                var session = older.connect()) {
-            session.ask("select setval('s', 1000)");
-        }
-
-        assertThat(onFirst.ask(NEXT)).startsWith("1001\n");
-    }
-
-    @Test
     void setval_takesEffectOnce_ifItsAnswerIsLost() {
         first.setCounting(request -> {
             var _ = firstServer.engine().serveSequenceRequest(request);
@@ -77,19 +65,6 @@ class SequenceFailoverTest {
 
         assertThat(onSecond.ask("select setval('s', 1000)")).startsWith("1000\n");
         assertThat(onFirst.ask(NEXT)).startsWith("1002\n");
-    }
-
-    @Test
-    void setval_ofAnOlderNodeThatSendsNoStamp_isAlwaysExecuted() {
-        first.setCounting(request ->
-                firstServer
-                        .engine()
-                        .serveSequenceRequest(Arrays.copyOf(request, request.length - Long.BYTES)));
-
-        for (int i = 0; i < 2; i++) {
-            onSecond.ask("select setval('s', 1000)");
-            assertThat(onSecond.ask(NEXT)).startsWith("1001\n");
-        }
     }
 
     @Test

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Definitions that call a function which this build, or release 0.4, cannot run.
+/// Definitions that call a function which this build cannot run.
 class StoredCallsTest {
 
     private static final List<String> DEFINITIONS =

@@ -128,14 +128,12 @@ record SequenceRequest(
                         0,
                         false,
                         in.int64());
-        int count = in.remaining() > 0 ? in.int32() : 0;
-        long stamp = in.remaining() > 0 ? in.int64() : SequenceStore.newStamp();
         return new SequenceRequest(
                 kind,
                 new SequenceDefinition(name, storage, definition),
                 value,
                 isCalled,
-                count,
-                stamp);
+                in.int32(),
+                in.int64());
     }
 }

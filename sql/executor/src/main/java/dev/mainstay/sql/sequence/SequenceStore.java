@@ -87,9 +87,6 @@ final class SequenceStore {
         /// The stamp of this node's last write, or 0. Volatile: written under the lock.
         private volatile long stamp;
 
-        /// The LSN at which the store last had that stamp.
-        private long checkedLsn;
-
         /// The ticket of the range that ends at `position`, while nothing else has used the
         /// sequence since; else 0.
         private long ticket;
@@ -160,18 +157,9 @@ final class SequenceStore {
     }
 
     private boolean isUsable(Block block, SequenceDefinition target) {
-        if (block.left == 0
-                || block.term != replica.term()
-                || !target.definition().equals(block.definition)) {
-            return false;
-        }
-        // A deposed leader of release 0.4 or earlier can still write in this term.
-        long lsn = replica.lsn();
-        if (lsn != block.checkedLsn && stamp(row(target)) != block.stamp) {
-            return false;
-        }
-        block.checkedLsn = lsn;
-        return true;
+        return block.left != 0
+                && block.term == replica.term()
+                && target.definition().equals(block.definition);
     }
 
     /// Returns the position after one more value. Fails with 2200H at the sequence's limit.

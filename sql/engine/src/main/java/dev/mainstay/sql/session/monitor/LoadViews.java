@@ -44,8 +44,8 @@ public final class LoadViews {
         return sessions.load().own(resolution, request.firstStep() * resolution.stepMicros);
     }
 
-    /// Returns the rows of `ha.load_history`. The members are asked, because those of release 0.3
-    /// answer only this request. One that does not answer has a row with only its name.
+    /// Returns the rows of `ha.load_history`. The members are asked for their newest samples. One
+    /// that does not answer has a row with only its name.
     static List<Map<String, @Nullable Object>> recent(SessionContext context) {
         var history = context.node.load();
         var cluster = context.env.engine().cluster();
