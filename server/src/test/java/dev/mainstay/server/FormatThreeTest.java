@@ -37,7 +37,9 @@ class FormatThreeTest {
     @Test
     void theDataDirectory_opensWhole() throws Exception {
         OldData.unpack("/formats/3/data.zip", folder.resolve("'n0'"));
-        node = InProcessNode.configure(folder, "n0", "node.directory = 'n0'");
+        assertThatThrownBy(() -> InProcessNode.configure(folder, "n0", "node.directory = 'n0'"))
+                .hasMessageContaining("Write node.directory = \"" + folder.resolve("'n0'"));
+        node = InProcessNode.configure(folder, "n0", "node.directory = \"'n0'\"");
         checkWhole(false, "1");
         // A background job of the stopped node may hold the store for a moment longer.
         Await.until("the store is free", () -> canOpen(folder.resolve("'n0'/db.1")));
