@@ -26,6 +26,8 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <lucene.version>10.6.1</lucene.version>
     <record-builder.version>53</record-builder.version>
+    <scram.version>3.4</scram.version>
+    <stringprep.version>2.5</stringprep.version>
     <grpc.version>1.86.0</grpc.version>
     <protobuf.version>4.37.1</protobuf.version>
     <!-- Tests with this tag run only in the long form: -Dlong.tests= -->
@@ -70,7 +72,10 @@
       <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><version>2.54.0</version></dependency>
       <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>33.8.0-jre</version></dependency>
       <dependency><groupId>com.ibm.icu</groupId><artifactId>icu4j</artifactId><version>79.1</version></dependency>
-      <dependency><groupId>com.ongres.stringprep</groupId><artifactId>stringprep</artifactId><version>2.5</version></dependency>
+      <dependency><groupId>com.ongres.scram</groupId><artifactId>scram-client</artifactId><version>${scram.version}</version></dependency>
+      <dependency><groupId>com.ongres.scram</groupId><artifactId>scram-common</artifactId><version>${scram.version}</version></dependency>
+      <dependency><groupId>com.ongres.stringprep</groupId><artifactId>saslprep</artifactId><version>${stringprep.version}</version></dependency>
+      <dependency><groupId>com.ongres.stringprep</groupId><artifactId>stringprep</artifactId><version>${stringprep.version}</version></dependency>
       <dependency><groupId>commons-codec</groupId><artifactId>commons-codec</artifactId><version>1.23.0</version></dependency>
       <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-common</artifactId><version>${lucene.version}</version></dependency>
       <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-core</artifactId><version>${lucene.version}</version></dependency>

@@ -24,6 +24,9 @@
     <dependency><groupId>io.netty</groupId><artifactId>netty-common</artifactId></dependency>
     <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
+    <dependency><groupId>com.ongres.scram</groupId><artifactId>scram-client</artifactId></dependency>
+    <dependency><groupId>com.ongres.scram</groupId><artifactId>scram-common</artifactId></dependency>
+    <dependency><groupId>com.ongres.stringprep</groupId><artifactId>stringprep</artifactId></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId></dependency>
     <!-- The compiler reads the annotations in the driver's classes. -->
     <dependency><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId><scope>provided</scope></dependency>
@@ -93,6 +96,7 @@
                   <include>com.google.code.gson</include>
                   <include>com.google.guava</include>
                   <include>com.google.protobuf</include>
+                  <include>com.ongres.*</include>
                   <include>io.grpc</include>
                   <include>io.netty</include>
                   <include>io.perfmark</include>
@@ -101,6 +105,7 @@
               <relocations>
                 <relocation><pattern>dev.mainstay.client.proto.</pattern><shadedPattern>dev.mainstay.shaded.proto.</shadedPattern></relocation>
                 <relocation><pattern>com.google.</pattern><shadedPattern>dev.mainstay.shaded.com.google.</shadedPattern></relocation>
+                <relocation><pattern>com.ongres.</pattern><shadedPattern>dev.mainstay.shaded.com.ongres.</shadedPattern></relocation>
                 <relocation><pattern>io.grpc.</pattern><shadedPattern>dev.mainstay.shaded.io.grpc.</shadedPattern></relocation>
                 <relocation><pattern>io.netty.</pattern><shadedPattern>dev.mainstay.shaded.io.netty.</shadedPattern></relocation>
                 <relocation><pattern>io.perfmark.</pattern><shadedPattern>dev.mainstay.shaded.io.perfmark.</shadedPattern></relocation>
@@ -123,6 +128,7 @@
                   </includes>
                 </filter>
                 <filter><artifact>com.google.guava:failureaccess</artifact><excludes><exclude>META-INF/LICENSE</exclude></excludes></filter>
+                <filter><artifact>com.ongres.*:*</artifact><excludes><exclude>META-INF/LICENSE</exclude></excludes></filter>
               </filters>
               <transformers>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">

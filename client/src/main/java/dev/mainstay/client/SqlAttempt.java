@@ -1,7 +1,8 @@
 package dev.mainstay.client;
 
+import com.ongres.scram.common.exception.ScramException;
 import dev.mainstay.client.internal.NodeConnection;
-import dev.mainstay.client.internal.ScramClient;
+import dev.mainstay.client.internal.ScramLogin;
 import dev.mainstay.client.internal.SqlStream;
 import dev.mainstay.client.proto.SqlDone;
 import dev.mainstay.client.proto.SqlRequest;
@@ -32,7 +33,7 @@ final class SqlAttempt {
     private final String password;
     private final boolean isRepeated;
     private @Nullable SqlStream stream;
-    private @Nullable ScramClient scram;
+    private @Nullable ScramLogin scram;
 
     /// Whether the last request has responses to come.
     private boolean isBusy;
@@ -172,7 +173,7 @@ final class SqlAttempt {
 
     private void answerScram(String message) {
         if (scram == null) {
-            scram = new ScramClient(password);
+            scram = new ScramLogin(password);
         }
         try {
             var answer = scram.answer(message);
@@ -180,7 +181,7 @@ final class SqlAttempt {
                 Objects.requireNonNull(stream)
                         .send(SqlRequest.newBuilder().setScram(answer).build());
             }
-        } catch (GeneralSecurityException | IllegalArgumentException e) {
+        } catch (ScramException | GeneralSecurityException | IllegalArgumentException e) {
             throw abort("28000", "the login has failed: " + e.getMessage(), e);
         }
     }

@@ -1,7 +1,7 @@
 package dev.mainstay.client;
 
 import com.google.protobuf.ByteString;
-import dev.mainstay.client.internal.ScramClient;
+import dev.mainstay.client.internal.ScramLogin;
 import dev.mainstay.client.internal.Threads;
 import dev.mainstay.client.proto.ReadRequest;
 import dev.mainstay.client.proto.SqlLogin;
@@ -61,7 +61,7 @@ record SqlOptions(
     }
 
     SqlOptions as(String role, String itsPassword) {
-        var token = itsPassword.isEmpty() ? ByteString.EMPTY : ScramClient.token(itsPassword);
+        var token = itsPassword.isEmpty() ? ByteString.EMPTY : ScramLogin.token(itsPassword);
         var other = login.toBuilder().setUser(role).setScramToken(token).build();
         return new SqlOptions(calls, shared, other, itsPassword, minRevision);
     }

@@ -3,7 +3,7 @@ package dev.mainstay.client;
 import dev.mainstay.client.internal.NodeConnection;
 import dev.mainstay.client.internal.Router;
 import dev.mainstay.client.internal.RpcMethod.Route;
-import dev.mainstay.client.internal.ScramClient;
+import dev.mainstay.client.internal.ScramLogin;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
@@ -50,7 +50,7 @@ final class SqlRetries {
     SqlRetries(SqlOptions options, @Nullable NodeConnection failed) {
         this.options = options;
         router = options.calls().cluster().router();
-        password = options.password().isEmpty() ? "" : ScramClient.normalize(options.password());
+        password = options.password().isEmpty() ? "" : ScramLogin.normalize(options.password());
         if (failed != null) {
             avoided.add(failed);
         }

@@ -19,6 +19,7 @@ import dev.mainstay.client.proto.SqlLogin;
 import dev.mainstay.server.security.OperatorKey;
 import dev.mainstay.server.security.OwnAuthority;
 import dev.mainstay.server.security.Tls;
+import dev.mainstay.sql.access.ScramSecret;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
@@ -204,7 +205,11 @@ class AdministratorsTest {
             assertFails("42501", () -> shop.inTransaction(it -> it.get("greeting")));
             assertFails("28000", () -> shop.withDatabase("template1").execute("select"));
             assertFails("28P01", () -> admin.withUser("shop", "wrong").execute("select"));
-            admin.execute("alter role shop connection limit 0");
+            var withoutSaslPrep = ScramSecret.derive("ﬁ", new byte[16], 4096).text();
+            admin.execute("alter role shop password '" + withoutSaslPrep + "'");
+            assertThat(admin.withUser("shop", "ﬁ").query("select user").single().get(0))
+                    .isEqualTo("shop");
+            admin.execute("alter role shop password 'ª' connection limit 0");
             assertThat(sqlLogin(encrypted, "shop", "ª")).startsWith("! 53300");
             admin.execute("alter role shop password 'new'");
             assertThat(sqlLogin(encrypted, "shop", "ª")).startsWith("! 28P01");

@@ -39,7 +39,8 @@ class SdkJarTest {
                     var bytes = jar.getInputStream(jar.getEntry(name)).readAllBytes();
                     assertThat(new String(bytes, ISO_8859_1))
                             .withFailMessage("%s uses a library that is not relocated", name)
-                            .doesNotContainPattern("(?<!shaded/)(io/grpc|io/netty|com/google)/");
+                            .doesNotContainPattern(
+                                    "(?<!shaded/)(io/grpc|io/netty|com/google|com/ongres)/");
                 } else if (!name.contains("shaded")) {
                     assertThat(name).startsWith("META-INF/").doesNotContain("grpc", "netty");
                 }
