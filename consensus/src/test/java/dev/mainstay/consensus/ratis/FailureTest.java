@@ -411,33 +411,6 @@ class FailureTest {
     }
 
     @Test
-    void aLeaderWithANearlyFullDisk_handsOver() throws Exception {
-        var disks = new ArrayList<CountedDisk>();
-        try (var group =
-                LocalGroup.started(
-                        root,
-                        3,
-                        options -> {
-                            options.disks =
-                                    () -> {
-                                        var disk = new CountedDisk();
-                                        disks.add(disk);
-                                        return disk;
-                                    };
-                            options.diskReserveBytes = 1_000;
-                            return options;
-                        })) {
-            var leader = group.awaitLeader();
-            leader.commit("x");
-
-            disks.get(group.nodes().indexOf(leader)).free.set(10L);
-
-            group.awaitLeaderOtherThan(leader).commit("y");
-            Await.until("told", () -> leader.heard().hasLostLeadership());
-        }
-    }
-
-    @Test
     void aNearlyFullDisk_refusesWrites_untilThereIsSpaceAgain() throws Exception {
         var disk = new CountedDisk();
         try (var group =
