@@ -247,7 +247,7 @@ public final class Node implements AutoCloseable {
         jobs.onTimer("check divergence", etcd::checkDivergence);
         jobs.onTimer("check etcd clients", () -> etcd.checkSlowClients(System.nanoTime()));
         jobs.onTimer("check etcd leader", etcd::checkLeader).every(config.raft().electionTimeout());
-        jobs.everywhere("sync etcd users", etcd::syncUsers);
+        jobs.everywhere("prepare etcd tokens", etcd::prepareTokenKey);
         var json = new ArrayList<ServerServiceDefinition>(etcd.definitions());
         json.add(etcd.guarded(watches));
         json.replaceAll(service -> ServerInterceptors.intercept(service, keyValueLoad));

@@ -199,10 +199,15 @@ class RouteRightsTest {
             for (var name : List.of("app", "scraper", "keeper", "shop")) {
                 statement.execute("CREATE ROLE " + name + " LOGIN PASSWORD 'p'");
             }
+            statement.execute("CREATE ROLE dropped LOGIN; CREATE ROLE locked LOGIN");
             for (var name : List.of("agent", "dropped", "locked")) {
                 var options = UserAddOptions.newBuilder().setNoPassword(true);
                 var user = AuthUserAddRequest.newBuilder().setName(name).setOptions(options);
                 var _ = auth.userAdd(user.build());
+            }
+            try (var role =
+                    statement.executeQuery("SELECT FROM pg_roles WHERE rolname = 'agent'")) {
+                assertThat(role.next()).as("a user for keys is a role of SQL").isFalse();
             }
             statement.execute("DROP ROLE dropped; ALTER ROLE locked NOLOGIN");
         }

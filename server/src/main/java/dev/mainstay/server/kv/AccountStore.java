@@ -110,7 +110,9 @@ final class AccountStore {
                     : new Account(false, false, roles, hasPermissions, isCertificateUser);
         }
         boolean hasSqlPassword =
-                user != null && user.getPassword().toStringUtf8().equals(role.secret());
+                user != null
+                        && known.joint.roleOf(name) != null
+                        && user.getPassword().toStringUtf8().equals(role.secret());
         return new Account(
                 role.isSuperuser(), hasSqlPassword, roles, hasPermissions, isCertificateUser);
     }
@@ -173,13 +175,9 @@ final class AccountStore {
         return cached();
     }
 
-    boolean isRole(String user) {
-        return cached().joint.sql().containsKey(user);
-    }
-
     /// Returns whether the user's password has expired.
     boolean isExpired(String user, long nowMillis) {
-        var role = cached().joint.sql().get(user);
+        var role = cached().joint.roleOf(user);
         return role != null && role.lastMillis() < nowMillis;
     }
 
@@ -205,27 +203,6 @@ final class AccountStore {
             }
         } catch (Rejection e) {
             LOG.debug("the key for tokens is made later: {}", e.getMessage());
-        }
-    }
-
-    /// Creates SQL roles for users that have none, including users from earlier releases. The
-    /// leader calls this periodically, on a thread that may block.
-    void createMissingRoles() throws InterruptedException {
-        var joint = cached().joint;
-        if (!joint.isIncomplete()) {
-            return;
-        }
-        try {
-            for (var user : joint.stored().users().entrySet()) {
-                var name = user.getKey();
-                if (MergedAccounts.isRoleName(name) && !joint.sql().containsKey(name)) {
-                    sql.create(name, user.getValue().getPassword().toStringUtf8());
-                }
-            }
-            var known = cachedAfterStrictRead();
-            var _ = compareAndSet(known.setting, known.joint.complete());
-        } catch (SqlUsers.Refused | Rejection e) {
-            LOG.debug("SQL hears of new users later: {}", e.getMessage());
         }
     }
 

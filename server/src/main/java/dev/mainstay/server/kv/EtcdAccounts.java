@@ -56,7 +56,8 @@ public record EtcdAccounts(boolean isOn, List<User> users, List<Role> roles) {
     }
 
     /// Returns the roles that were granted to the account of a SQL role, also while that role may
-    /// not log in. A user that is not linked to a SQL role yet is found by its name.
+    /// not log in. A user that is not linked to a SQL role is found by its name, because one
+    /// certificate names both.
     public static Set<String> rolesOf(int oid, String name, ReadView view) {
         var roles = new HashSet<String>();
         AccountStore.decode(view.setting(SETTING))

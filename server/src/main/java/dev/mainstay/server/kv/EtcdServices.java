@@ -117,11 +117,10 @@ public final class EtcdServices {
         return access;
     }
 
-    /// On the leader, creates missing SQL roles for users, and the token key. Call this
-    /// periodically, on a thread that may block.
-    public void syncUsers() throws InterruptedException {
+    /// On the leader, creates the key that signs tokens. Call this periodically, on a thread that
+    /// may block.
+    public void prepareTokenKey() throws InterruptedException {
         if (gateway.status().isReady() && !gateway.isReadOnly()) {
-            accountStore.createMissingRoles();
             accountStore.prepareTokenKey();
         }
     }

@@ -8,27 +8,21 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Merges the accounts stored for the etcd API with SQL's roles, into one account per name.
+/// Merges the accounts stored for the etcd API with SQL's roles.
 ///
 /// Every SQL role that may log in with a password is an etcd user with that password, and
-/// superusers have the role root. The setting adds what users may do in this API. A user stored by
-/// an earlier release keeps its own password until that is changed through either API.
+/// superusers have the role root. The setting adds what users may do in this API. A user that was
+/// added under a name that SQL did not know is this API's alone: it has no SQL role, and a later
+/// role of that name is another account. A user that has a role and a password of its own keeps
+/// that password until the role's is changed.
 ///
 /// @param stored the accounts in the setting
 record MergedAccounts(Accounts stored, Map<String, SqlUser> sql) {
 
-    /// The longest name of a SQL role.
-    private static final int NAME_BYTES_MAX = 63;
-
-    /// Returns whether SQL accepts the name for a role. If not, the user exists only in the etcd
-    /// API.
-    static boolean isRoleName(String name) {
-        return !name.isEmpty()
-                && ByteString.copyFromUtf8(name).size() <= NAME_BYTES_MAX
-                && name.indexOf('\0') < 0
-                && !name.startsWith("pg_")
-                && !name.equals("public")
-                && !name.equals("none");
+    /// Returns the SQL role that is the same account as the user of this name, if there is one.
+    @Nullable SqlUser roleOf(String name) {
+        var user = stored.users().get(name);
+        return user != null && RoleLink.of(user) == null ? null : sql.get(name);
     }
 
     /// Returns the merged accounts that the API shows and checks against.
@@ -101,7 +95,7 @@ record MergedAccounts(Accounts stored, Map<String, SqlUser> sql) {
     /// Removes the role root from a user who has it only as a superuser of SQL, and must lose it
     /// together with that attribute.
     private User withGrantedRoles(String name, User user) {
-        var role = sql.get(name);
+        var role = roleOf(name);
         var before = stored.users().get(name);
         boolean isGranted =
                 before != null
@@ -113,7 +107,7 @@ record MergedAccounts(Accounts stored, Map<String, SqlUser> sql) {
     }
 
     private User linked(String name, User user) {
-        var role = sql.get(name);
+        var role = roleOf(name);
         return role == null
                 ? user
                 : new RoleLink(role.oid(), ByteString.copyFromUtf8(role.secret())).in(user);
@@ -122,19 +116,5 @@ record MergedAccounts(Accounts stored, Map<String, SqlUser> sql) {
     boolean hasPasswords() {
         return sql.values().stream().anyMatch(role -> !role.secret().isEmpty())
                 || stored.users().values().stream().anyMatch(user -> !user.getPassword().isEmpty());
-    }
-
-    /// Returns whether a user still lacks the link to a SQL role.
-    boolean isIncomplete() {
-        return stored.users().entrySet().stream()
-                .anyMatch(
-                        user -> isRoleName(user.getKey()) && RoleLink.of(user.getValue()) == null);
-    }
-
-    /// Returns what to store after the missing SQL roles were created.
-    Accounts complete() {
-        var users = new TreeMap<>(stored.users());
-        users.replaceAll((name, user) -> RoleLink.of(user) == null ? linked(name, user) : user);
-        return with(stored, users);
     }
 }

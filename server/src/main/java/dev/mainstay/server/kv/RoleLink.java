@@ -16,7 +16,7 @@ record RoleLink(int role, ByteString secret) {
     private static final int ROLE = 1_000;
     private static final int SECRET = 1_001;
 
-    /// Returns the user's link, or null if the user has no SQL role yet.
+    /// Returns the user's link, or null if the user has no SQL role.
     static @Nullable RoleLink of(User user) {
         var fields = user.getUnknownFields();
         if (!fields.hasField(ROLE)) {

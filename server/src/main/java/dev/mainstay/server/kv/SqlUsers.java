@@ -22,18 +22,13 @@ public interface SqlUsers {
     /// Returns whether a role is the group itself, or a direct or indirect member of it.
     boolean isMember(ReadView view, String name, String group);
 
-    /// Creates a role that may log in, or sets the password of a role that has none. Blocks, as do
-    /// the following methods.
-    void create(String name, String secret) throws Refused;
-
+    /// Blocks, as does [#drop].
     void setPassword(String name, String secret) throws Refused;
 
     void drop(String name) throws Refused;
 
     /// Why SQL refused a change.
     enum Reason {
-        EXISTS,
-        IS_SUPERUSER,
         OWNS_OBJECTS,
         /// The change is not possible now: there is no leader, or not all members can read its
         /// format.

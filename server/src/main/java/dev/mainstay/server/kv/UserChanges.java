@@ -3,35 +3,30 @@ package dev.mainstay.server.kv;
 import com.google.protobuf.ByteString;
 import dev.mainstay.client.proto.User;
 import dev.mainstay.server.kv.SqlUsers.Refused;
+import dev.mainstay.server.kv.SqlUsers.SqlUser;
+import org.jspecify.annotations.Nullable;
 
-/// Creates and deletes users and changes their passwords, for both APIs: first in SQL's roles, then
-/// in the [Accounts]. All methods block.
+/// Creates and deletes users and changes their passwords. A user that is a SQL role is changed
+/// there first, and then in the [Accounts]. No change gives anybody a way to log in to SQL: it
+/// makes no role, and gives none its first password. All methods block.
 record UserChanges(AccountStore accountStore, SqlUsers sql) {
 
     /// @param user its password is empty if it has none
     void add(User user) throws Rejection, InterruptedException {
-        var name = user.getName().toStringUtf8();
-        var _ = accountStore.newest().withUser(user);
-        boolean isKnown = false;
-        if (MergedAccounts.isRoleName(name)) {
-            try {
-                sql.create(name, user.getPassword().toStringUtf8());
-                isKnown = true;
-            } catch (Refused e) {
-                // If SQL cannot create the role now, the leader creates it later.
-                if (e.reason() != SqlUsers.Reason.NOT_NOW) {
-                    throw rejection(e);
-                }
+        accountStore.change(accounts -> {
+            var changed = accounts.withUser(user);
+            var role = ordinaryRoleOf(user.getName().toStringUtf8());
+            if (role != null && !role.canLogin()) {
+                throw new Rejection(EtcdError.USER_EXISTS);
             }
-        }
-        if (!isKnown || user.getPassword().isEmpty()) {
-            accountStore.change(accounts -> accounts.withUser(user));
-        }
+            return changed;
+        });
     }
 
     void setPassword(String name, String secret) throws Rejection, InterruptedException {
         var _ = accountStore.newest().user(name);
-        if (accountStore.isRole(name)) {
+        var role = ordinaryRoleOf(name);
+        if (role != null && !role.secret().isEmpty()) {
             try {
                 sql.setPassword(name, secret);
             } catch (Refused e) {
@@ -44,7 +39,7 @@ record UserChanges(AccountStore accountStore, SqlUsers sql) {
 
     void delete(String name) throws Rejection, InterruptedException {
         var _ = accountStore.newest().withoutUser(name);
-        if (accountStore.isRole(name)) {
+        if (ordinaryRoleOf(name) != null) {
             try {
                 sql.drop(name);
             } catch (Refused e) {
@@ -55,11 +50,18 @@ record UserChanges(AccountStore accountStore, SqlUsers sql) {
                 accounts.users().containsKey(name) ? accounts.withoutUser(name) : accounts);
     }
 
+    /// Returns the user's SQL role, if it has one. Refuses a superuser, which only SQL may change.
+    private @Nullable SqlUser ordinaryRoleOf(String name) throws Rejection {
+        var role = accountStore.merged().roleOf(name);
+        if (role != null && role.isSuperuser()) {
+            throw new Rejection(EtcdError.SQL_SUPERUSER);
+        }
+        return role;
+    }
+
     private static Rejection rejection(Refused e) {
         return new Rejection(
                 switch (e.reason()) {
-                    case EXISTS -> EtcdError.USER_EXISTS;
-                    case IS_SUPERUSER -> EtcdError.SQL_SUPERUSER;
                     case OWNS_OBJECTS -> EtcdError.SQL_OWNER;
                     case NOT_NOW -> EtcdError.UNHEALTHY;
                 });

@@ -75,7 +75,7 @@ public enum Right {
         MANAGE_CLUSTER.methods("mainstay.v1.Sites", "Announce Status Promote Switchover");
         MANAGE_CLUSTER.methods("mainstay.v1.Sites", "Follow Resume Forget");
 
-        // A snapshot is a full backup, and an etcd user is a SQL role.
+        // A snapshot is a full backup, and an etcd user may be a SQL role.
         ADMINISTER.methods("etcdserverpb.Maintenance", "Snapshot");
         ADMINISTER.methods("etcdserverpb.Auth", "UserAdd UserDelete UserChangePassword");
         ADMINISTER.methods("mainstay.v1.Backups", "Backup");

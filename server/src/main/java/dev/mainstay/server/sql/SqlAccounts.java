@@ -5,6 +5,7 @@ import dev.mainstay.sql.access.ScramSecret;
 import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.catalog.StoredRoles;
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.memory.SqlThreads;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.session.client.DiscardingClient;
@@ -61,44 +62,15 @@ public final class SqlAccounts implements SqlUsers {
     }
 
     @Override
-    public void create(String name, String secret) throws Refused {
-        var role = role(name);
-        if (role == null) {
-            run("CREATE ROLE " + quoted(name) + " LOGIN" + password(secret));
-        } else if (role.isSuperuser()) {
-            throw new Refused(Reason.IS_SUPERUSER);
-        } else if (!role.canLogin() || role.password() != null) {
-            throw new Refused(Reason.EXISTS);
-        } else if (!secret.isEmpty()) {
-            setPassword(name, secret);
-        }
-    }
-
-    @Override
     public void setPassword(String name, String secret) throws Refused {
-        requireOrdinary(name);
-        run("ALTER ROLE " + quoted(name) + password(secret));
+        // SQL would take any other text, such as a hash from etcd, for the password itself.
+        var password = ScramSecret.parse(secret) == null ? "" : " PASSWORD '" + secret + "'";
+        run("ALTER ROLE " + quoted(name) + password);
     }
 
     @Override
     public void drop(String name) throws Refused {
-        requireOrdinary(name);
         run("DROP ROLE IF EXISTS " + quoted(name));
-    }
-
-    private void requireOrdinary(String name) throws Refused {
-        var role = role(name);
-        if (role != null && role.isSuperuser()) {
-            throw new Refused(Reason.IS_SUPERUSER);
-        }
-    }
-
-    private @Nullable Role role(String name) throws Refused {
-        try {
-            return running().currentCatalog().role(name);
-        } catch (SqlException e) {
-            throw refused(e);
-        }
     }
 
     private Sessions running() throws Refused {
@@ -111,11 +83,6 @@ public final class SqlAccounts implements SqlUsers {
 
     private static String quoted(String name) {
         return '"' + name.replace("\"", "\"\"") + '"';
-    }
-
-    /// SQL would take any other text, such as a hash from etcd, for the password itself.
-    private static String password(String secret) {
-        return ScramSecret.parse(secret) == null ? "" : " PASSWORD '" + secret + "'";
     }
 
     /// Runs a statement as the superuser, routed to the leader.
@@ -139,15 +106,10 @@ public final class SqlAccounts implements SqlUsers {
     }
 
     private static Refused refused(SqlException e) {
-        var reason =
-                switch (e.state()) {
-                    case DUPLICATE_OBJECT -> Reason.EXISTS;
-                    case DEPENDENT_OBJECTS_STILL_EXIST -> Reason.OWNS_OBJECTS;
-                    default -> Reason.NOT_NOW;
-                };
-        if (reason == Reason.NOT_NOW) {
-            LOG.warn("SQL's roles could not be changed: {}", e.getMessage());
+        if (e.state() == SqlState.DEPENDENT_OBJECTS_STILL_EXIST) {
+            return new Refused(Reason.OWNS_OBJECTS);
         }
-        return new Refused(reason);
+        LOG.warn("SQL's roles could not be changed: {}", e.getMessage());
+        return new Refused(Reason.NOT_NOW);
     }
 }

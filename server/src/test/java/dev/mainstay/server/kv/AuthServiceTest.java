@@ -401,7 +401,7 @@ class AuthServiceTest {
 
         var token = token("postgres", "p");
 
-        etcd.services.syncUsers();
+        etcd.services.prepareTokenKey();
         assertThat(etcd.gateway.entries).hasValue(1);
         assertThat(listUsers(token)).isEqualTo("no error");
         var admin = as(token, etcd.auth());
@@ -429,7 +429,6 @@ class AuthServiceTest {
         var root = as(token("postgres", "p"), etcd.auth());
         assertThat(root.userList(AuthUserListRequest.getDefaultInstance()).getUsersList())
                 .containsExactly("al", "postgres", "root");
-        assertThat(etcd.sql.knows("root", "pw")).isTrue();
 
         grant(root, "al", "root");
         var token = token("al", "x");
@@ -441,6 +440,36 @@ class AuthServiceTest {
         assertThat(etcd.sql.knows("al", "z")).isTrue();
         assertThat(error(() -> root.userChangePassword(password("postgres", "z"))))
                 .startsWith("9 etcdserver: this is a superuser of SQL");
+    }
+
+    @Test
+    void aUserForKeys_neverGetsALoginToSql() {
+        etcd.sql.put("postgres", ScramSecret.of("p").text(), true);
+        etcd.sql.put("certified", "", false);
+        var admin = as(token("postgres", "p"), etcd.auth());
+        for (var name : new String[] {"keys", "certified"}) {
+            var user = AuthUserAddRequest.newBuilder().setName(name).setPassword("one").build();
+            var _ = admin.userAdd(user);
+            assertThat(etcd.sql.knows(name, "one")).isFalse();
+            var _ = admin.userChangePassword(password(name, "two"));
+            assertThat(etcd.sql.knows(name, "two")).isFalse();
+            assertThat(token(name, "two")).isNotEmpty();
+        }
+    }
+
+    @Test
+    void aLaterRoleOfTheSameName_isAnotherAccount() {
+        enable();
+        etcd.sql.put("root", ScramSecret.of("sql").text(), false);
+        etcd.sql.put("postgres", ScramSecret.of("p").text(), true);
+        var admin = as(token("postgres", "p"), etcd.auth());
+
+        var _ = admin.userChangePassword(password("root", "keys"));
+        assertThat(etcd.sql.knows("root", "sql")).isTrue();
+        etcd.sql.put("root", ScramSecret.of("other").text(), false);
+
+        assertThat(error(() -> token("root", "other"))).contains("authentication failed");
+        assertThat(listUsers(token("root", "keys"))).isEqualTo("no error");
     }
 
     @Test
@@ -480,13 +509,9 @@ class AuthServiceTest {
     @Test
     void aUserOfAnEarlierRelease_keepsThePassword_untilItIsChanged() throws Rejection {
         var own = ScramSecret.of("own").text();
-        var stored = Accounts.NONE.withUser(user("al", own));
-        var before = new MergedAccounts(stored, Map.of("al", role(7, "sql")));
-        assertThat(before.isIncomplete()).isTrue();
-        var linked = before.complete();
+        var linked = Accounts.NONE.withUser(new RoleLink(7, bytes("sql")).in(user("al", own)));
 
         var same = new MergedAccounts(linked, Map.of("al", role(7, "sql")));
-        assertThat(same.isIncomplete()).isFalse();
         assertThat(same.accounts().user("al")).isEqualTo(user("al", own));
         var changed = new MergedAccounts(linked, Map.of("al", role(7, "new")));
         assertThat(changed.accounts().user("al")).isEqualTo(user("al", "new"));

@@ -3,7 +3,6 @@ package dev.mainstay.server.kv;
 import dev.mainstay.sql.access.ScramSecret;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -47,26 +46,12 @@ final class FakeSqlUsers implements SqlUsers {
     }
 
     @Override
-    public void create(String name, String secret) throws Refused {
-        if (roles.containsKey(name)) {
-            throw new Refused(roles.get(name).isSuperuser() ? Reason.IS_SUPERUSER : Reason.EXISTS);
-        }
+    public void setPassword(String name, String secret) {
         put(name, secret, false);
     }
 
     @Override
-    public void setPassword(String name, String secret) throws Refused {
-        if (Objects.requireNonNull(roles.get(name)).isSuperuser()) {
-            throw new Refused(Reason.IS_SUPERUSER);
-        }
-        put(name, secret, false);
-    }
-
-    @Override
-    public void drop(String name) throws Refused {
-        if (Objects.requireNonNull(roles.get(name)).isSuperuser()) {
-            throw new Refused(Reason.IS_SUPERUSER);
-        }
+    public void drop(String name) {
         roles.remove(name);
         var _ = changes.incrementAndGet();
     }
