@@ -297,21 +297,22 @@ class DumpGuardTest {
         assertThat(dumpError("child")).contains("! 0A000", "NOT NULL NOT VALID on column n");
     }
 
-    @Test
-    void aDump_warnsOfThePrivilegeHistory() {
-        var client = new TextClient();
-        try (var session = server.open(client)) {
-            ask(TABLE + "grant all on t to app");
-            client.ask(session, TABLES);
-            assertThat(client.notices).isEmpty();
+    @ParameterizedTest
+    @ValueSource(strings = {"15", "18"})
+    void aDump_failsWhereItWouldLoseThePrivilegeHistory(String version) {
+        var privileges =
+                "SELECT objoid, classoid, objsubid, privtype, initprivs FROM pg_init_privs";
+        ask(TABLE + "create table other (); grant all on t, other to app");
+        ask("grant history on t to app");
 
-            ask("grant history on t to app");
-            ask("alter default privileges grant history on tables to app");
-            client.ask(session, TABLES);
-            assertThat(client.notices)
-                    .singleElement()
-                    .asString()
-                    .contains("HISTORY", "on t; in the default privileges of role postgres");
-        }
+        assertThat(errorOf(version, columnsOf("t"), privileges))
+                .startsWith("! 0A000 a dump cannot hold the privilege HISTORY");
+        assertThat(errorOf(version, columnsOf("other"), privileges)).isEmpty();
+        assertThat(errorOf(version, columnsOf("t"))).isEmpty();
+        assertThat(errorOf(version, "set ha.dump_without_history = on", columnsOf("t"), privileges))
+                .isEmpty();
+
+        ask("alter default privileges grant history on tables to app");
+        assertThat(errorOf(version, columnsOf("other"), privileges)).startsWith("! 0A000");
     }
 }

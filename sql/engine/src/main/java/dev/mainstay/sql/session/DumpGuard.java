@@ -3,16 +3,14 @@ package dev.mainstay.sql.session;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlErrors;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.setting.ServerVersion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
-/// Fails a dump in the shape of PostgreSQL 15 that would lose what [DumpLosses] lists. It
-/// recognizes pg_dump and pg_dumpall by their queries, because a user can give them any
-/// `application_name`. One instance per session.
+/// Fails a dump that would lose what [DumpLosses] lists. It recognizes pg_dump and pg_dumpall by
+/// their queries, because a user can give them any `application_name`. One instance per session.
 final class DumpGuard {
 
     /// The start of pg_dump's query for relations, the first one that reads their ACLs.
@@ -40,6 +38,10 @@ final class DumpGuard {
 
     private static final String DEFAULT_GRANTS = "SELECT oid, tableoid, defaclrole, ";
 
+    /// A query that pg_dump leaves out with `--no-privileges`.
+    private static final String PRIVILEGES =
+            "SELECT objoid, classoid, objsubid, privtype, initprivs FROM pg_init_privs";
+
     private static final String HINT =
             "Dump with the programs of PostgreSQL 18 and PGOPTIONS='-c ha.postgres_version=18'.";
 
@@ -51,6 +53,9 @@ final class DumpGuard {
     /// older ones even in the shape of 15.
     private boolean isPgDump18;
 
+    /// Where the relations and default privileges of the last dump have the privilege HISTORY.
+    private List<String> historyGrants = List.of();
+
     DumpGuard(SessionContext context) {
         this.context = context;
     }
@@ -60,7 +65,6 @@ final class DumpGuard {
     void check(String query) {
         if (query.startsWith(TABLES)) {
             isPgDump18 = query.contains("relallfrozen");
-            warnOfHistoryGrants();
         }
         if (context.backend.isDumping || query.startsWith(TABLES)) {
             context.backend.isDumping = context.block.state() == TransactionBlock.State.OPEN;
@@ -69,8 +73,10 @@ final class DumpGuard {
             refuse(DumpLosses::changedMemberships);
         } else if (query.startsWith(ROLE_GRANTS) && query.contains("CASE WHEN m.rolinherit THEN")) {
             checkRoleGrants();
-        } else if (query.startsWith(COLUMNS) && isAt15()) {
+        } else if (query.startsWith(COLUMNS)) {
             checkObjects(query);
+        } else if (query.startsWith(PRIVILEGES)) {
+            refuseLostHistory();
         } else if (query.startsWith(PUBLICATIONS)) {
             refuse(DumpLosses::changedPublications);
         } else if (query.startsWith(SUBSCRIPTIONS)) {
@@ -80,14 +86,14 @@ final class DumpGuard {
         }
     }
 
-    /// Only warns, because no program could dump the privilege, and its loss opens nothing.
-    private void warnOfHistoryGrants() {
-        var lost = DumpLosses.historyGrants(context.node.currentCatalog(context.databaseOid));
-        if (!lost.isEmpty()) {
-            context.warn(
-                    SqlState.WARNING,
-                    "a dump cannot hold the privilege HISTORY, so grant it again after a restore: "
-                            + list(lost));
+    private void refuseLostHistory() {
+        if (!historyGrants.isEmpty()
+                && !"on".equals(context.env.setting("ha.dump_without_history"))) {
+            throw SqlErrors.notSupported("a dump cannot hold the privilege HISTORY")
+                    .withDetail("It is granted %s.".formatted(list(historyGrants)))
+                    .withHint(
+                            "Dump with PGOPTIONS='-c ha.dump_without_history=on', and grant it"
+                                    + " again after a restore.");
         }
     }
 
@@ -131,6 +137,10 @@ final class DumpGuard {
             if (relation != null) {
                 dumped.add(relation);
             }
+        }
+        historyGrants = DumpLosses.historyGrants(catalog, dumped);
+        if (!isAt15()) {
+            return;
         }
         var changed = new ArrayList<>(DumpLosses.changedObjects(catalog, dumped));
         if (!isPgDump18) {

@@ -161,15 +161,11 @@ final class DumpLosses {
     }
 
     /// Returns where a role other than the owner has the privilege HISTORY, which no dump holds.
-    static List<String> historyGrants(CatalogView catalog) {
+    static List<String> historyGrants(CatalogView catalog, List<Relation> dumped) {
         var places = new ArrayList<String>();
-        for (var object : catalog.objects(CatalogPrefix.GRANTS)) {
-            var grants = (Grants) object;
-            var table =
-                    grants.catalog() == BuiltInObjects.CLASS_RELATION
-                            ? catalog.relation(grants.object())
-                            : null;
-            if (table != null && grantsHistory(grants.list(), table.owner())) {
+        for (var table : dumped) {
+            var grants = catalog.grants(BuiltInObjects.CLASS_RELATION, table.oid(), 0);
+            if (grants != null && grantsHistory(grants.list(), table.owner())) {
                 places.add("on " + IdentifierQuoting.quote(table.name()));
             }
         }
