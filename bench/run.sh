@@ -16,6 +16,7 @@ build() {
 
 run() {
     local class=$1
+    [[ $class = *.* ]] || class=dev.mainstay.bench.load.$class
     shift
     build
     exec "$JAVA_HOME/bin/java" -ea:dev.mainstay... -da:dev.mainstay.shaded... -Xmx1g -Xmn256m -XX:+UseSerialGC \
@@ -23,5 +24,5 @@ run() {
         -D{,dev.mainstay.shaded.}io.netty.recycler.maxCapacityPerThread=0 --enable-native-access=ALL-UNNAMED \
         --sun-misc-unsafe-memory-access=allow -Dmainstay.home="$home" \
         -cp "$home/bench/target/unchecked/classes:$(cat "$built")" \
-        "dev.mainstay.bench.load.$class" "$@"
+        "$class" "$@"
 }

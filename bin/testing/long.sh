@@ -63,9 +63,9 @@ long_deployment() {
   bin/package && check jepsen/deployment/run "$(package_file)"
 }
 
-long_rolling() { check bench/rolling --base-port "$(free_ports)"; }
+long_rolling() { check_with_waits bench/rolling --base-port "$(free_ports)"; }
 
-long_rehearsal() { check jepsen/rehearsal --minutes 10; }
+long_rehearsal() { check_with_waits jepsen/rehearsal --minutes 10; }
 
 long_torture() {
   case $1 in
@@ -103,7 +103,7 @@ long_kills() {
     *) set -- --kills 100 --pause-millis 100 --seed $RANDOM ;;
   esac
   # Frequent checkpoints shorten the replay at each start, and let some kills hit a flush.
-  JDK_JAVA_OPTIONS=-XX:TieredStopAtLevel=1 check bench/killloop "$@" --set log.checkpoint_bytes=1MB
+  JDK_JAVA_OPTIONS=-XX:TieredStopAtLevel=1 check_with_waits bench/killloop "$@" --set log.checkpoint_bytes=1MB
 }
 
 long_soak() {

@@ -21,7 +21,7 @@ release_records() {
 }
 
 release() {
-  local count passed_before=$passed others_before=$((${#failed[@]} + ${#skipped[@]}))
+  local count passed_before=$passed others_before=$(not_passed)
   if [ -s "$records/$1" ]; then
     read -r count <"$records/$1"
     passed=$((passed + count))
@@ -33,7 +33,7 @@ release() {
   [ "$1" = short ] || bin/mainstay --version || return 1
   "release_${1%%-*}" "${1#*-}" || return 1
   [ "$(release_records)" = "$records" ] || failed+=("the checkout changed while $1 ran")
-  if [ $((${#failed[@]} + ${#skipped[@]})) -eq "$others_before" ] && [ "$passed" -gt "$passed_before" ]; then
+  if [ "$(not_passed)" -eq "$others_before" ] && [ "$passed" -gt "$passed_before" ]; then
     mkdir -p "$records" && echo $((passed - passed_before)) >"$records/$1"
   fi
 }
@@ -64,13 +64,13 @@ release_torture() {
   esac
 }
 
-release_kills() { check bench/killloop sql --kills 20 --switchovers 5 --stops 5 --median-millis 1500 --seed 1; }
+release_kills() { check_with_waits bench/killloop sql --kills 20 --switchovers 5 --stops 5 --median-millis 1500 --seed 1; }
 
 release_example() { check jepsen/example; }
 
 # The generators with fixed seeds, what searches have found, and the core of the other long tests.
 release_cases() { long_junit release -Darchive.seed=1 -Darchive.restores=5 -Darchive.faults=3; }
 
-release_rolling() { check bench/rolling --base-port "$(free_ports)"; }
+release_rolling() { check_with_waits bench/rolling --base-port "$(free_ports)"; }
 
-release_rehearsal() { check jepsen/rehearsal --minutes 10 --seed 1; }
+release_rehearsal() { check_with_waits jepsen/rehearsal --minutes 10 --seed 1; }

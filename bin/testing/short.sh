@@ -91,9 +91,9 @@ short_torture() {
   local seed
   seed=$(turn)
   # A rolling restart, a replaced node and a node that is left behind can each take a minute more.
-  # The black-box tests have these faults too. A lasting fault would fill the run, and the limits of
-  # `progress` hold only on a machine that does nothing else: the gate has both. It also has the
-  # workloads whose clients wait out a failover, which make few calls in so short a run.
+  # The black-box tests have these faults too. A lasting fault would fill the run, and `progress`
+  # needs such faults: the gate has both. It also has the workloads whose clients wait out a
+  # failover, which make few calls in so short a run.
   run_torture_with_leases "$seed" --time 45 --seed "$seed" --without progress,sql-driver,sql-driver-session,sql-grpc \
     --nemesis kill,pause,partition,link,transfer,disk,power,clock,archive
   can_run "torture's faults of disks, power and clocks" cc || true

@@ -1,4 +1,5 @@
-# What the parts of bin/test are made of. These functions count in `passed`, `failed` and `skipped`.
+# What the parts of bin/test are made of. These functions count in `passed`, `failed`, `skipped` and
+# `unjudged`.
 
 is_among() { [[ " ${*:2} " == *" $1 "* ]]; }
 
@@ -31,15 +32,24 @@ turn() {
   fi
 }
 
-run_torture() {
-  echo "-- bin/mainstay torture $*"
-  if bin/mainstay torture "$@" 2>&1 | tee "$scratch/torture.log"; then
+# Runs and counts a test that has a verdict on answers and one on waits. A test that leaves its waits
+# unjudged must both say so and exit with 3, since other programs have that code too.
+check_with_waits() {
+  local log=$scratch/verdicts.log rc
+  echo "-- $*"
+  "$@" 2>&1 | tee "$log"
+  rc=${PIPESTATUS[0]}
+  if [ "$rc" -eq 0 ]; then
     passed=$((passed + 1))
+  elif [ "$rc" -eq 3 ] && grep -q 'no wrong answer; waits not judged' "$log"; then
+    unjudged+=("$*$(grep -m1 -o 'this machine has .* capacity' "$log" | sed 's/^/: /')")
   else
     # The reason stands in the summary too, which may be all that is kept of a long output.
-    failed+=("bin/mainstay torture $*"$'\n'"$(grep -A2 -E '^(invalid|unknown) ' "$scratch/torture.log" | head -n 12; tail -n 3 "$scratch/torture.log")")
+    failed+=("$*"$'\n'"$(grep -A2 -E '^(invalid|unknown) ' "$log" | head -n 12; tail -n 3 "$log")")
   fi
 }
+
+run_torture() { check_with_waits bin/mainstay torture "$@"; }
 
 # A fault that needs a checkpoint takes over a minute, so each gets a run. The last run keeps its log,
 # because a checkpoint would replace a state that a crash has damaged.
@@ -74,6 +84,9 @@ simulates_alike() {
   wait $again || rc=1
   diff <(grep '^seed' "$scratch/simulate.log" | tail -n $(($3 - $2 + 1))) <(grep '^seed' "$scratch/again.log") && return $rc
 }
+
+# Prints how many tests have not passed.
+not_passed() { echo $((${#failed[@]} + ${#skipped[@]} + ${#unjudged[@]})); }
 
 # Runs a command that is a test by itself, and counts it.
 check() {

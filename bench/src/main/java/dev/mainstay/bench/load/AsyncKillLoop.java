@@ -2,6 +2,8 @@ package dev.mainstay.bench.load;
 
 import dev.mainstay.bench.load.AsyncWriter.Row;
 import dev.mainstay.jepsen.cluster.Await;
+import dev.mainstay.jepsen.cluster.Capacity;
+import dev.mainstay.jepsen.cluster.Capacity.Verdict;
 import dev.mainstay.jepsen.cluster.arena.LocalArena;
 import java.io.IOException;
 import java.sql.Connection;
@@ -57,15 +59,17 @@ public final class AsyncKillLoop {
             var pair = setting.split("=", 2);
             builder.setting(pair[0], pair[1]);
         }
-        boolean isPassed;
+        var capacity = Capacity.measure();
+        System.out.println(capacity.describe());
+        Verdict verdict;
         try (var arena = builder.start()) {
-            isPassed = new AsyncKillLoop(options, arena).run();
+            verdict = new AsyncKillLoop(options, arena).run(capacity);
         }
-        System.out.println(isPassed ? "PASS" : "FAIL");
-        System.exit(isPassed ? 0 : 1);
+        System.out.println(verdict.text());
+        System.exit(verdict.exitCode());
     }
 
-    private boolean run() throws IOException, InterruptedException, SQLException {
+    private Verdict run(Capacity capacity) throws IOException, InterruptedException, SQLException {
         try (var connection = connect(leader(), "on");
                 var statement = connection.createStatement()) {
             statement.execute("create table written (id bigint primary key)");
@@ -75,7 +79,7 @@ public final class AsyncKillLoop {
         for (int kill = 0; kill < options.number("kills"); kill++) {
             writeUntilKilled(kill % 2 == 0);
         }
-        return verdict() && isFaster && failures.isEmpty();
+        return capacity.verdict(verdict() && failures.isEmpty(), isFaster);
     }
 
     private int leader() {

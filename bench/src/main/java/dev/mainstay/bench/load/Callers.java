@@ -1,6 +1,9 @@
 package dev.mainstay.bench.load;
 
 import dev.mainstay.client.Mainstay;
+import dev.mainstay.jepsen.cluster.Capacity;
+import dev.mainstay.jepsen.cluster.Capacity.Verdict;
+import dev.mainstay.support.Deadline;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import java.io.IOException;
@@ -16,7 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /// call may fail. The program runs until its standard input ends, then prints the number of calls.
 public final class Callers {
 
-    private static final Map<String, String> OPTIONS =
+    static final Map<String, String> OPTIONS =
             Map.of(
                     "endpoints",
                     "",
@@ -28,17 +31,26 @@ public final class Callers {
                     "",
                     "pause",
                     "5",
+                    "capacity",
+                    "100",
                     "upgrade",
                     "no");
+
+    /// The limit of a call.
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /// The time of a longer call is printed, so that it can be found in the nodes' journals.
     private static final Duration SLOW = Duration.ofSeconds(2);
 
     private final Options options;
+    private final Capacity capacity;
+    private final Duration patience;
     private final List<String> endpoints;
     private final AtomicLong calls = new AtomicLong();
     private final AtomicLong failed = new AtomicLong();
+
+    /// The calls that a node gave up after its own time limit.
+    private final AtomicLong late = new AtomicLong();
 
     /// The longest call's duration in nanoseconds.
     private final AtomicLong longest = new AtomicLong();
@@ -57,21 +69,21 @@ public final class Callers {
         void run(String key, boolean isPut) throws Exception;
     }
 
-    private Callers(Options options) {
+    Callers(Options options) {
         this.options = options;
+        capacity = new Capacity(options.number("capacity"));
+        patience = capacity.patience(TIMEOUT);
         hasOldNodes = options.text("upgrade").equals("yes");
         this.endpoints = List.of(options.text("endpoints").split(",", -1));
     }
 
     public static void main(String[] arguments) throws Exception {
-        var callers = new Callers(Options.orExit(arguments, OPTIONS));
-        boolean isWhole = callers.run();
-        System.exit(isWhole ? 0 : 1);
+        System.exit(new Callers(Options.orExit(arguments, OPTIONS)).run().exitCode());
     }
 
-    private boolean run() throws IOException, InterruptedException {
+    private Verdict run() throws IOException, InterruptedException {
         if (options.text("client").equals("sdk")) {
-            var builder = Mainstay.builder(endpoints.toArray(String[]::new)).timeout(TIMEOUT);
+            var builder = Mainstay.builder(endpoints.toArray(String[]::new)).timeout(patience);
             var user = options.text("user").split(":", 2);
             if (user.length == 2) {
                 builder.user(user[0], user[1]);
@@ -92,23 +104,29 @@ public final class Callers {
                 callAll((key, isPut) -> {
                     var bytes = ByteSequence.from(key, StandardCharsets.US_ASCII);
                     var answer = isPut ? kv.put(bytes, bytes) : kv.get(bytes);
-                    answer.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+                    answer.get(patience.toSeconds(), TimeUnit.SECONDS);
                 });
             }
         }
         System.out.printf(
-                "%s: %,d calls, %,d failed, %,d cut off by old nodes, the longest took %d ms%n",
+                "%s: %,d calls, %,d failed, %,d timed out, %,d cut off by old nodes, the longest"
+                        + " took %d ms%n",
                 options.text("client"),
                 calls.get(),
                 failed.get(),
+                late.get(),
                 cutOff.get(),
                 TimeUnit.NANOSECONDS.toMillis(longest.get()));
-        return failed.get() == 0 && calls.get() > 0;
+        return verdict();
+    }
+
+    Verdict verdict() {
+        return capacity.verdict(failed.get() == 0 && calls.get() > 0, late.get() == 0);
     }
 
     private void callAll(Call call) throws IOException, InterruptedException {
         var threads = new ArrayList<Thread>();
-        for (var i = 0; i < options.number("callers"); i++) {
+        for (var i = 0; i < capacity.clients(options.number("callers")); i++) {
             var key = "callers/" + i;
             threads.add(Thread.ofPlatform().name(key).start(() -> callOn(call, key)));
         }
@@ -121,21 +139,34 @@ public final class Callers {
         }
     }
 
+    void succeeded() {
+        calls.incrementAndGet();
+    }
+
+    /// @param isHung whether the caller has had no success for as long as a call may take
+    void failed(String error, boolean isHung) {
+        if (hasOldNodes && error.contains("Connection closed after GOAWAY")) {
+            cutOff.incrementAndGet();
+            return;
+        }
+        var count = !isHung && error.contains("etcdserver: request timed out") ? late : failed;
+        if (count.incrementAndGet() <= 10) {
+            System.out.printf("%tT.%<tL a call failed: %s%n", System.currentTimeMillis(), error);
+        }
+    }
+
     private void callOn(Call call, String key) {
+        var hang = Deadline.in(patience);
         for (var i = 0; !isOver; i++) {
             var begun = System.nanoTime();
             try {
                 call.run(key, i % 2 == 0);
+                succeeded();
+                hang = Deadline.in(patience);
                 Thread.sleep(options.number("pause"));
             } catch (Exception e) {
-                if (hasOldNodes && e.toString().contains("Connection closed after GOAWAY")) {
-                    cutOff.incrementAndGet();
-                } else if (failed.incrementAndGet() <= 10) {
-                    System.out.printf(
-                            "%tT.%<tL a call failed: %s%n", System.currentTimeMillis(), e);
-                }
+                failed(e.toString(), hang.hasPassed());
             }
-            calls.incrementAndGet();
             long nanos = System.nanoTime() - begun;
             if (nanos > longest.getAndAccumulate(nanos, Math::max) && nanos > SLOW.toNanos()) {
                 System.out.printf(

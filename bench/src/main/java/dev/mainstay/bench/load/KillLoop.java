@@ -1,6 +1,8 @@
 package dev.mainstay.bench.load;
 
 import dev.mainstay.jepsen.cluster.Await;
+import dev.mainstay.jepsen.cluster.Capacity;
+import dev.mainstay.jepsen.cluster.Capacity.Verdict;
 import dev.mainstay.jepsen.cluster.Clusters;
 import dev.mainstay.jepsen.cluster.KeyValues;
 import dev.mainstay.jepsen.cluster.KvCluster;
@@ -31,22 +33,28 @@ public final class KillLoop {
     private static final Duration LAST_ANSWERS = Duration.ofSeconds(60);
 
     private final Options options;
+    private final Capacity capacity;
     private final ClientFailures failures = ClientFailures.ofAllThreads();
     private final Failover failover = new Failover();
     private final AtomicBoolean stop = new AtomicBoolean();
     private final List<Writer> writers = new ArrayList<>();
     private final Histogram firstWrites = new Histogram(3);
 
-    private KillLoop(Options options) {
+    private KillLoop(Options options, Capacity capacity) {
         this.options = options;
+        this.capacity = capacity;
     }
 
     public static void main(String[] arguments) throws Exception {
-        var passed = new KillLoop(Options.orExit(arguments, OPTIONS)).run();
-        System.exit(passed ? 0 : 1);
+        var options = Options.orExit(arguments, OPTIONS);
+        var capacity = Capacity.measure();
+        System.out.println(capacity.describe());
+        var verdict = new KillLoop(options, capacity).run();
+        System.out.println(verdict.text());
+        System.exit(verdict.exitCode());
     }
 
-    private boolean run() throws IOException, InterruptedException {
+    private Verdict run() throws IOException, InterruptedException {
         var startedAt = System.nanoTime();
         try (var cluster = Clusters.start(options.text("product"), NODES, options.settings());
                 var writes = writes(cluster)) {
@@ -54,7 +62,7 @@ public final class KillLoop {
             killAll(cluster);
             stop.set(true);
             for (var thread : threads) {
-                if (!thread.join(LAST_ANSWERS)) {
+                if (!thread.join(capacity.patience(LAST_ANSWERS))) {
                     throw new IllegalStateException("a write without an answer");
                 }
             }
@@ -68,7 +76,7 @@ public final class KillLoop {
 
     private List<Thread> startWriters(Writes writes) {
         var threads = new ArrayList<Thread>();
-        for (var i = 0; i < options.number("writers"); i++) {
+        for (var i = 0; i < capacity.clients(options.number("writers")); i++) {
             var pause = options.number("pause-millis");
             var writer = new Writer(i, writes, failover, stop, pause);
             writers.add(writer);
@@ -87,17 +95,17 @@ public final class KillLoop {
             cluster.kill(leader);
             Await.until(
                     "a write after kill " + kill,
-                    RECOVERY,
+                    capacity.patience(RECOVERY),
                     () -> failover.firstWriteAfterKill().isPresent());
             var millis = failover.firstWriteAfterKill().orElseThrow().toMillis();
             firstWrites.recordValue(millis);
             cluster.restart(leader);
-            cluster.awaitAllReady(RECOVERY);
+            cluster.awaitAllReady(capacity.patience(RECOVERY));
             System.out.printf("kill %d: node %d, first write after %d ms%n", kill, leader, millis);
         }
     }
 
-    private boolean verdict(KvCluster cluster, Duration took) {
+    private Verdict verdict(KvCluster cluster, Duration took) {
         var acknowledged = writers.stream().mapToLong(Writer::acknowledgedCount).sum();
         var operations = writers.stream().mapToLong(Writer::operations).sum();
         var refused = writers.stream().mapToLong(Writer::refusedCount).sum();
@@ -115,8 +123,7 @@ public final class KillLoop {
         var isFast = p99 <= options.number("p99-millis");
         var isClean = ledger(cluster).isClean() && failures.isEmpty();
         var isSame = isSame(cluster);
-        System.out.println(isFast && isClean && isSame ? "PASS" : "FAIL");
-        return isFast && isClean && isSame;
+        return capacity.verdict(isClean && isSame, isFast);
     }
 
     private WriteAudit ledger(KvCluster cluster) {
@@ -127,11 +134,11 @@ public final class KillLoop {
         }
     }
 
-    private static boolean isSame(KvCluster cluster) {
+    private boolean isSame(KvCluster cluster) {
         if (!cluster.product().equals("mainstay")) {
             return true;
         }
-        var digests = MemberDigests.atOneIndex(cluster, RECOVERY);
+        var digests = MemberDigests.atOneIndex(cluster, capacity.patience(RECOVERY));
         var isSame = MemberDigests.areEqual(digests);
         System.out.printf(
                 "digests at index %d: %s%n",

@@ -2,6 +2,7 @@ package dev.mainstay.bench.load;
 
 import dev.mainstay.bench.load.Interruption.Lives;
 import dev.mainstay.jepsen.cluster.Await;
+import dev.mainstay.jepsen.cluster.Capacity;
 import dev.mainstay.jepsen.cluster.MainstayCluster;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -22,12 +23,14 @@ final class NodeRestarts {
 
     private final MainstayCluster cluster;
     private final Lives lives;
+    private final Duration patience;
     private final Map<Integer, CompletableFuture<Void>> underWay = new HashMap<>();
     private final Histogram millis = new SynchronizedHistogram(3);
 
-    NodeRestarts(MainstayCluster cluster, Lives lives) {
+    NodeRestarts(MainstayCluster cluster, Lives lives, Capacity capacity) {
         this.cluster = cluster;
         this.lives = lives;
+        patience = capacity.patience(PATIENCE);
     }
 
     /// Restarts a node, and returns when all nodes know a leader.
@@ -37,12 +40,12 @@ final class NodeRestarts {
         int port = cluster.httpPort(node);
         Runnable watch =
                 () -> {
-                    Await.until("node %d is ready".formatted(node), PATIENCE, () -> isReady(port));
+                    Await.until("node %d is ready".formatted(node), patience, () -> isReady(port));
                     millis.recordValue(Duration.ofNanos(System.nanoTime() - begin).toMillis());
                     lives.change(node);
                 };
         underWay.put(node, CompletableFuture.runAsync(watch, Thread::startVirtualThread));
-        cluster.awaitAllReady(PATIENCE);
+        cluster.awaitAllReady(patience);
     }
 
     /// Waits until the restarted node counts as alive.

@@ -1,5 +1,7 @@
 package dev.mainstay.bench.load;
 
+import dev.mainstay.jepsen.cluster.Capacity;
+import dev.mainstay.jepsen.cluster.Capacity.Verdict;
 import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.sql.Connection;
@@ -24,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// lock has let two writers in. Any other error fails the run, and so does a stall.
 public final class SqlCallers {
 
-    private static final Map<String, String> OPTIONS = Map.of("hosts", "", "pause", "50");
+    private static final Map<String, String> OPTIONS =
+            Map.of("hosts", "", "pause", "50", "capacity", "100");
 
     /// The time limit for one transaction with all its retries.
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -46,6 +49,7 @@ public final class SqlCallers {
     }
 
     private final List<String> hosts;
+    private final Capacity capacity;
     private final int pauseMillis;
 
     /// For each writer, the number of its last row that was acknowledged.
@@ -61,15 +65,16 @@ public final class SqlCallers {
 
     private SqlCallers(Options options) {
         hosts = List.of(options.text("hosts").split(",", -1));
-        pauseMillis = options.number("pause");
+        capacity = new Capacity(options.number("capacity"));
+        pauseMillis = (int) (options.number("pause") / capacity.load());
         acknowledged = new AtomicLongArray((hosts.size() + 1) * Work.values().length);
     }
 
     public static void main(String[] arguments) throws Exception {
-        System.exit(new SqlCallers(Options.orExit(arguments, OPTIONS)).run() ? 0 : 1);
+        System.exit(new SqlCallers(Options.orExit(arguments, OPTIONS)).run().exitCode());
     }
 
-    private boolean run() throws IOException, InterruptedException {
+    private Verdict run() throws IOException, InterruptedException {
         try (var client = new Client(url(0))) {
             client.repeat(SqlCallers::createTables);
         }
@@ -96,7 +101,7 @@ public final class SqlCallers {
         return report();
     }
 
-    private boolean report() {
+    private Verdict report() {
         long commits = 0;
         for (int i = 0; i < acknowledged.length(); i++) {
             commits += acknowledged.get(i);
@@ -108,7 +113,8 @@ public final class SqlCallers {
                 failures.get(),
                 TimeUnit.NANOSECONDS.toMillis(longestNanos.get()),
                 retries);
-        return failures.get() == 0 && commits > 0;
+        return capacity.verdict(
+                failures.get() == 0 && commits > 0, longestNanos.get() <= PATIENCE.toNanos());
     }
 
     /// Returns the URL of a routed session that prefers this node. A number beyond the last node
@@ -116,9 +122,10 @@ public final class SqlCallers {
     private String url(int node) {
         var order = new ArrayList<>(hosts);
         Collections.rotate(order, -node);
-        return "jdbc:postgresql://%s/postgres?user=postgres&socketTimeout=30&%s"
+        return "jdbc:postgresql://%s/postgres?user=postgres&socketTimeout=%d&%s"
                 .formatted(
                         String.join(",", order),
+                        capacity.patience(PATIENCE).toSeconds(),
                         node < hosts.size()
                                 ? "options=-c%20ha.route=leader"
                                 : "targetServerType=primary");
@@ -257,7 +264,7 @@ public final class SqlCallers {
         /// Retries a transaction until it commits. Returns false on a permanent failure.
         boolean repeat(Statements statements) {
             long begun = System.nanoTime();
-            var deadline = Deadline.in(PATIENCE);
+            var deadline = Deadline.in(capacity.patience(PATIENCE));
             boolean mayBeCommitted = false;
             while (true) {
                 try {

@@ -2,6 +2,8 @@ package dev.mainstay.bench.load;
 
 import dev.mainstay.bench.load.Interruption.Lives;
 import dev.mainstay.jepsen.cluster.Await;
+import dev.mainstay.jepsen.cluster.Capacity;
+import dev.mainstay.jepsen.cluster.Capacity.Verdict;
 import dev.mainstay.jepsen.cluster.MainstayCluster;
 import dev.mainstay.jepsen.cluster.MemberDigests;
 import java.io.IOException;
@@ -34,7 +36,7 @@ import org.HdrHistogram.Histogram;
 /// goes down may see errors. With `--clock-minutes N` the clocks jump before each leader change, so
 /// that one is N minutes slow and one N minutes fast. With `--warmup N` the load runs for N seconds
 /// before the first change. `--median-millis` and `--p99-millis` limit the writers' pauses, for
-/// each kind of change and of writer.
+/// each kind of change and of writer, under a load that fits the machine's [Capacity].
 public final class SqlKillLoop {
 
     private static final Map<String, String> OPTIONS =
@@ -56,6 +58,7 @@ public final class SqlKillLoop {
     private static final Duration RECOVERY = Duration.ofSeconds(60);
 
     private final Options options;
+    private final Capacity capacity;
     private final ClientFailures failures = ClientFailures.ofAllThreads();
     private final AtomicBoolean stop = new AtomicBoolean();
     private final Lives lives = new Lives(NODES);
@@ -70,15 +73,21 @@ public final class SqlKillLoop {
     /// Counts the errors on writers' connections that stayed open.
     private final Map<String, Long> refusals = new ConcurrentSkipListMap<>();
 
-    private SqlKillLoop(Options options) {
+    private SqlKillLoop(Options options, Capacity capacity) {
         this.options = options;
+        this.capacity = capacity;
     }
 
     public static void main(String[] arguments) throws Exception {
-        System.exit(new SqlKillLoop(Options.orExit(arguments, OPTIONS)).run() ? 0 : 1);
+        var options = Options.orExit(arguments, OPTIONS);
+        var capacity = Capacity.measure();
+        System.out.println(capacity.describe());
+        var verdict = new SqlKillLoop(options, capacity).run();
+        System.out.println(verdict.text());
+        System.exit(verdict.exitCode());
     }
 
-    private boolean run() throws IOException, InterruptedException, SQLException {
+    private Verdict run() throws IOException, InterruptedException, SQLException {
         var clockError = Duration.ofMinutes(options.number("clock-minutes"));
         try (var cluster = MainstayCluster.start(NODES, options.settings());
                 var clocks = new SkewedClocks(cluster, clockError)) {
@@ -112,7 +121,7 @@ public final class SqlKillLoop {
     }
 
     private void startWriters(MainstayCluster cluster) throws IOException {
-        for (int i = 0; i < options.number("writers"); i++) {
+        for (int i = 0; i < capacity.clients(options.number("writers")); i++) {
             var url = jdbc(cluster, isRouted() ? i : 0, 3);
             writers.add(new SqlWriter.Jdbc(i, url, stop, refusals));
         }
@@ -179,7 +188,7 @@ public final class SqlKillLoop {
         }
         var random = new Random(options.number("seed"));
         Collections.shuffle(all, random);
-        var comebacks = new NodeRestarts(cluster, lives);
+        var comebacks = new NodeRestarts(cluster, lives, capacity);
         for (var kind : all) {
             clocks.move(random);
             Thread.sleep(random.nextInt(500, 2_000));
@@ -206,7 +215,7 @@ public final class SqlKillLoop {
         present.forEach(WritePause::changed);
         Await.until(
                 "all write again",
-                RECOVERY,
+                capacity.patience(RECOVERY),
                 () -> present.stream().allMatch(WritePause::isOver),
                 () -> "after a " + kind);
         var told = new TreeMap<String, Long>();
@@ -226,20 +235,20 @@ public final class SqlKillLoop {
 
     /// Waits until all nodes have caught up, as an operator would before planned work. A strict
     /// read returns once its node has applied everything.
-    private static void awaitCaughtUp(MainstayCluster cluster) {
+    private void awaitCaughtUp(MainstayCluster cluster) {
         for (int node = 0; node < NODES; node++) {
             int port = cluster.sqlPort(node);
             Await.until(
                     "node %d has caught up".formatted(node),
-                    RECOVERY,
+                    capacity.patience(RECOVERY),
                     () -> SqlReaders.readsStrictly(port));
         }
     }
 
-    private boolean verdict(MainstayCluster cluster) throws SQLException {
+    private Verdict verdict(MainstayCluster cluster) throws SQLException {
         long acknowledged = writers.stream().mapToLong(w -> w.acknowledged.cardinality()).sum();
         long tried = writers.stream().mapToLong(w -> w.count).sum();
-        var digests = MemberDigests.atOneIndex(cluster, RECOVERY);
+        var digests = MemberDigests.atOneIndex(cluster, capacity.patience(RECOVERY));
         long wrong = 0;
         for (int node = 0; node < NODES; node++) {
             wrong += wrong(cluster.sqlPort(node));
@@ -260,27 +269,32 @@ public final class SqlKillLoop {
                         times.getMaxValue()));
         System.out.println("errors on connections that lived: " + refusals);
         System.out.println(readers);
-        boolean isPassed =
+        boolean isRight =
                 wrong == 0
                         && refusals.keySet().stream()
-                                .allMatch(error -> isExpected(error, isRouted()))
+                                .allMatch(error -> isExpected(error, isRouted()) || isLate(error))
                         && failures.isEmpty()
                         && (options.number("readers") == 0 || readers.haveAllSeenWrites(NODES))
                         && readers.wrong().isEmpty()
                         && MemberDigests.areEqual(digests)
-                        && isSoonEnough()
                         && acknowledged > 0;
-        System.out.println(isPassed ? "PASS" : "FAIL");
-        return isPassed;
+        return capacity.verdict(isRight, isSoonEnough());
     }
 
     private boolean isSoonEnough() {
-        return pauses.values().stream().allMatch(times -> isWithinLimits(times, options));
+        return pauses.values().stream().allMatch(times -> isWithinLimits(times, options))
+                && refusals.keySet().stream().allMatch(error -> isExpected(error, isRouted()))
+                && readers.late() == 0;
     }
 
     static boolean isWithinLimits(Histogram pauses, Options options) {
         return pauses.getValueAtPercentile(50) <= options.number("median-millis")
                 && pauses.getValueAtPercentile(99) <= options.number("p99-millis");
+    }
+
+    /// Returns whether a node has given up its own wait for a leader.
+    static boolean isLate(String error) {
+        return error.startsWith("57P03 ");
     }
 
     /// Returns whether a change of the leader explains an error on a connection that stays open.

@@ -36,6 +36,7 @@ final class SqlReaders {
     private final Set<String> witnesses = ConcurrentHashMap.newKeySet();
 
     private final AtomicLong sent = new AtomicLong();
+    private final AtomicLong late = new AtomicLong();
     private final AtomicLong count = new AtomicLong();
     private final AtomicLong slowestNanos = new AtomicLong();
 
@@ -114,7 +115,7 @@ final class SqlReaders {
                 }
             } catch (SQLException e) {
                 if (lives.hasLivedSince(node, life)) {
-                    note("%s failed: %s %s".formatted(mode, e.getSQLState(), e.getMessage()));
+                    failed(mode, e.getSQLState() + " " + e.getMessage());
                 }
                 LockSupport.parkNanos(PAUSE_NANOS);
             }
@@ -143,6 +144,20 @@ final class SqlReaders {
             judge(mode, value, expected, seen);
             return Math.max(seen, value);
         }
+    }
+
+    /// Records a read that failed on a live node.
+    void failed(Mode mode, String error) {
+        if (!SqlKillLoop.isLate(error)) {
+            note(mode + " failed: " + error);
+        } else if (late.incrementAndGet() <= EXAMPLES) {
+            System.out.println(mode + " failed: " + error);
+        }
+    }
+
+    /// Returns how many reads failed because their node had waited too long for a leader.
+    long late() {
+        return late.get();
     }
 
     /// @param seen the highest value that the same reader has got before
@@ -184,10 +199,11 @@ final class SqlReaders {
 
     @Override
     public String toString() {
-        return "reads on nodes that live: %,d, the slowest took %d ms; wrong or failed: %s; %d pairs of node and mode saw writes"
+        return "reads on nodes that live: %,d, the slowest took %d ms; %d found no leader in time; wrong or failed: %s; %d pairs of node and mode saw writes"
                 .formatted(
                         count.get(),
                         Duration.ofNanos(slowestNanos.get()).toMillis(),
+                        late.get(),
                         wrong,
                         witnesses.size());
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.mainstay.client.proto.KeyValue;
+import dev.mainstay.jepsen.cluster.Capacity.Verdict;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
@@ -54,6 +55,35 @@ class LoadVerdictsTest {
 
         assertThat(readers.wrong()).hasSize(3);
         assertThat(readers.haveAllSeenWrites(3)).isFalse();
+    }
+
+    @Test
+    void aReadThatFindsNoLeader_isALongWait_andAnyOtherErrorIsWrong() {
+        var readers = new SqlReaders(stop, new Interruption.Lives(3));
+
+        readers.failed(SqlReaders.Mode.STRICT, "57P03 planted");
+        readers.failed(SqlReaders.Mode.STRICT, "XX000 planted");
+
+        assertThat(readers.late()).isOne();
+        assertThat(readers.wrong()).containsOnlyKeys("STRICT failed: XX000 planted");
+    }
+
+    @Test
+    void aSlowMachine_excusesACallThatTimesOut_butNoOtherErrorAndNoHang() {
+        var timeout = "etcdserver: request timed out";
+
+        assertThat(afterFailedCall(60, timeout, false)).isEqualTo(Verdict.FAIL);
+        assertThat(afterFailedCall(59, timeout, false)).isEqualTo(Verdict.NOT_JUDGED);
+        assertThat(afterFailedCall(59, timeout, true)).isEqualTo(Verdict.FAIL);
+        assertThat(afterFailedCall(59, "planted", false)).isEqualTo(Verdict.FAIL);
+    }
+
+    private static Verdict afterFailedCall(int capacity, String error, boolean isHung) {
+        var arguments = new String[] {"--capacity", Integer.toString(capacity)};
+        var callers = new Callers(new Options(arguments, Callers.OPTIONS));
+        callers.succeeded();
+        callers.failed(error, isHung);
+        return callers.verdict();
     }
 
     @Test

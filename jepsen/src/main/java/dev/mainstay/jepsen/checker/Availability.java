@@ -109,7 +109,7 @@ public final class Availability implements Checker {
         var calls = tally.answered == 0 ? tally.calls : tally.counted();
         if (calls >= CALLS_MIN && tally.answered * 100 < tally.counted() * percentMin) {
             findings.add(
-                    "unavailable",
+                    tally.shortage(),
                     "%d of %d calls of %s were answered, less than %d %%"
                             .formatted(tally.answered, tally.counted(), function, percentMin),
                     List.of());
@@ -169,7 +169,7 @@ public final class Availability implements Checker {
         findings.count("reads of " + node, tally.ok);
         if (tally.ok < readsMin) {
             findings.add(
-                    "unavailable",
+                    tally.shortage(),
                     "%d of %d reads of %s were answered, less than %d"
                             .formatted(tally.ok, tally.calls, node, readsMin),
                     List.of());
@@ -208,6 +208,11 @@ public final class Availability implements Checker {
                 unanswered++;
                 unansweredNanos = op.invoke().nanos();
             }
+        }
+
+        /// Names too few answers. A slow machine can explain a few, but not none.
+        String shortage() {
+            return ok == 0 ? "never-answered" : "unavailable";
         }
 
         long counted() {

@@ -77,6 +77,11 @@ public record FaultPace(
         return run.compareTo(LONG) < 0 ? "brisk" : "calm";
     }
 
+    public FaultPace withRecovery(Duration other) {
+        return new FaultPace(
+                faultMin, faultMax, restMin, restMax, other, overlapPercent, lastingPercent);
+    }
+
     Duration fault(Nemesis nemesis, RandomGenerator random) {
         var usual = between(faultMin, faultMax, random);
         var isLasting =

@@ -1,6 +1,7 @@
 package dev.mainstay.jepsen.torture;
 
 import dev.mainstay.jepsen.cluster.Await;
+import dev.mainstay.jepsen.cluster.Capacity.Verdict;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -20,7 +21,7 @@ public final class Main {
     }
 
     /// Runs the command and returns its exit code: 0 for valid, 1 for not valid, 2 for a usage
-    /// error.
+    /// error, 3 if no answer was wrong and the machine is too slow for a verdict on waits.
     static int run(String[] args, PrintStream out, PrintStream err) {
         var command = new CommandLine(new TortureCommand(out));
         command.setOut(new PrintWriter(out, true, StandardCharsets.UTF_8));
@@ -44,7 +45,7 @@ public final class Main {
         out.printf(
                 "UNKNOWN: 0 operations, 0 faults, seed unknown (%s: the suite failed)%n",
                 FailureKind.NOT_JUDGED.words());
-        return TortureCommand.INVALID;
+        return Verdict.FAIL.exitCode();
     }
 
     private static void say(PrintStream err, String message) {

@@ -96,6 +96,9 @@ final class RunDriver {
     Ran run() throws IOException, InterruptedException {
         Map<String, String> left;
         Map<String, Path> journals;
+        if (!task.capacity().judgesWaits()) {
+            findings.add(UnjudgedWaits.on(task.capacity()));
+        }
         try {
             left = play();
         } finally {
@@ -145,7 +148,7 @@ final class RunDriver {
     private Map<String, String> attack(Recorder recorder, WorkloadTarget site)
             throws IOException, InterruptedException {
         var begun = begin(site);
-        var crew = new Workers();
+        var crew = new Workers(task.capacity().load());
         Map<String, String> left;
         try {
             start(begun, site, crew);

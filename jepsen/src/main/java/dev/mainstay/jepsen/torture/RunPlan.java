@@ -1,5 +1,6 @@
 package dev.mainstay.jepsen.torture;
 
+import dev.mainstay.jepsen.cluster.Capacity;
 import dev.mainstay.jepsen.nemesis.FaultPace;
 import dev.mainstay.jepsen.nemesis.Nemesis;
 import dev.mainstay.jepsen.workload.Workload;
@@ -9,6 +10,7 @@ import java.util.function.Function;
 
 /// The input of a [RunDriver].
 ///
+/// @param capacity what the machine could do before the nodes started
 /// @param prefix the prefix of all keys
 /// @param seed the seed of all random choices
 /// @param members compares the data of the nodes at the given endpoints; called once the cluster is
@@ -17,6 +19,7 @@ record RunPlan(
         List<Workload> workloads,
         List<Nemesis> nemeses,
         Timing timing,
+        Capacity capacity,
         String prefix,
         long seed,
         Function<List<String>, MemberComparison> members) {
@@ -37,6 +40,7 @@ record RunPlan(
                         timing.call(),
                         timing.finish(),
                         timing.pace()),
+                capacity,
                 prefix,
                 seed,
                 members);
@@ -69,6 +73,17 @@ record RunPlan(
                     Duration.ofSeconds(5),
                     Duration.ofMinutes(3).plus(total.dividedBy(5)),
                     pace);
+        }
+
+        /// Returns these durations with the machine's patience. The faults last as long as before.
+        Timing on(Capacity capacity) {
+            return new Timing(
+                    faults().plus(capacity.patience(recovery)),
+                    capacity.patience(recovery),
+                    capacity.patience(serving),
+                    call,
+                    capacity.patience(finish),
+                    pace.withRecovery(capacity.patience(pace.recovery())));
         }
 
         Duration faults() {

@@ -3,6 +3,7 @@ package dev.mainstay.jepsen.torture;
 import dev.mainstay.jepsen.checker.CheckerVerdict.Outcome;
 import dev.mainstay.jepsen.checker.RecoveryChecker;
 import dev.mainstay.jepsen.checker.RevisionFloor;
+import dev.mainstay.jepsen.cluster.Capacity.Verdict;
 import dev.mainstay.jepsen.history.HistoryFile;
 import dev.mainstay.jepsen.report.Report;
 import dev.mainstay.jepsen.report.RunRecord;
@@ -43,6 +44,12 @@ final class RunReview {
             return judgements.stream().allMatch(judgement -> judgement.verdict().isValid());
         }
 
+        Verdict verdict() {
+            var isRestValid =
+                    judgements.stream().allMatch(j -> j.verdict().isValid() || UnjudgedWaits.is(j));
+            return isValid() ? Verdict.PASS : isRestValid ? Verdict.NOT_JUDGED : Verdict.FAIL;
+        }
+
         /// Returns the overall verdict. One violation makes a run invalid, even if other verdicts
         /// are unknown.
         private String word() {
@@ -60,7 +67,11 @@ final class RunReview {
                     operations,
                     faults,
                     seed.isEmpty() ? "unknown" : seed,
-                    isValid() ? "" : " (" + FailureKind.describe(judgements) + ")");
+                    switch (verdict()) {
+                        case PASS -> "";
+                        case NOT_JUDGED -> " (" + Verdict.NOT_JUDGED.text() + ")";
+                        case FAIL -> " (" + FailureKind.describe(judgements) + ")";
+                    });
         }
     }
 
@@ -69,9 +80,10 @@ final class RunReview {
     Result review(List<ScopedVerdict> ofRun, List<Workload> workloads, Optional<Path> shownIn)
             throws IOException, InterruptedException {
         var runFiles = RunFiles.in(folder);
-        var judgements = new ArrayList<>(ofRun);
-        judgements.addAll(ofAllWorkloads());
-        judgements.addAll(WorkloadChecks.judge(runFiles, workloads));
+        var all = new ArrayList<>(ofRun);
+        all.addAll(ofAllWorkloads());
+        all.addAll(WorkloadChecks.judge(runFiles, workloads));
+        var judgements = UnjudgedWaits.counted(all);
         var anomalies = judgements.stream().flatMap(j -> j.verdict().anomalies().stream()).toList();
         var shown = runFiles.shown(anomalies);
         var bands = runFiles.bands();

@@ -2,6 +2,7 @@ package dev.mainstay.jepsen.torture;
 
 import dev.mainstay.client.MainstayException;
 import dev.mainstay.jepsen.cluster.ArchiveFolder;
+import dev.mainstay.jepsen.cluster.Capacity;
 import dev.mainstay.jepsen.cluster.ExternalCommand;
 import dev.mainstay.jepsen.cluster.arena.ArenaBuilder;
 import dev.mainstay.jepsen.cluster.arena.Capabilities;
@@ -45,6 +46,9 @@ final class Torture {
     private final PrintStream out;
     private final Instant begin = Instant.now();
     private final AtomicReference<RunDriver> running = new AtomicReference<>();
+
+    // Measured before a throw-away cluster starts. Used only by the run's own thread.
+    private Capacity capacity = Capacity.FULL;
 
     Torture(RunOptions options, PrintStream out) {
         this.options = options;
@@ -129,6 +133,11 @@ final class Torture {
             } else {
                 plan.classPathPrefix(classes);
             }
+        }
+        if (options.mutant().isEmpty()) {
+            // A planted bug needs the full load to show, and no wait convicts it.
+            capacity = Capacity.measure();
+            out.println(capacity.describe());
         }
         out.println("starting %d nodes".formatted(nodes()));
         plan.ifItCannotStart(arena -> {
@@ -226,7 +235,8 @@ final class Torture {
         return new RunPlan(
                 workloads,
                 nemeses,
-                options.timing(),
+                options.timing().on(capacity),
+                capacity,
                 prefix,
                 options.seed(),
                 options.isOwnCluster() ? EqualMembers::check : EqualMembers::checkBusy);
@@ -284,6 +294,7 @@ final class Torture {
         }
         facts.put("jdk", Runtime.version().toString());
         facts.put("system", System.getProperty("os.name") + " " + System.getProperty("os.version"));
+        facts.put("capacity in %", Integer.toString(capacity.percent()));
         facts.put("nodes", Integer.toString(nodes()));
         facts.put(
                 "topology",

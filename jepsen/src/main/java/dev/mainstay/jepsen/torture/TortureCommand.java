@@ -39,8 +39,6 @@ import picocli.CommandLine.Option;
         })
 final class TortureCommand implements Callable<Integer> {
 
-    static final int INVALID = 1;
-
     private static final int SECONDS_MIN = 5;
     private static final String NONE = "none";
     private static final String TRANSFER = "transfer";
@@ -185,7 +183,7 @@ final class TortureCommand implements Callable<Integer> {
         var result = torture.run();
         out.println("report: " + options.folder().resolve("report.html"));
         out.println(result.summary(Long.toString(options.seed())));
-        return result.isValid() ? 0 : INVALID;
+        return result.verdict().exitCode();
     }
 
     private int check(Path ofRun) throws IOException, InterruptedException, Refused {
@@ -211,7 +209,7 @@ final class TortureCommand implements Callable<Integer> {
                 new RunReview(ofRun, about, out)
                         .review(RunFolder.runJudgements(ofRun), known, Optional.ofNullable(folder));
         out.println(result.summary(about.fact("seed")));
-        return result.isValid() ? 0 : INVALID;
+        return result.verdict().exitCode();
     }
 
     private RunOptions wish() throws IOException, Refused {

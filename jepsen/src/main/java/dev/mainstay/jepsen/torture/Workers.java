@@ -18,6 +18,16 @@ public final class Workers {
     private final CountDownLatch stop = new CountDownLatch(1);
     private final List<Thread> threads = new ArrayList<>();
     private final Queue<String> problems = new ConcurrentLinkedQueue<>();
+    private final double load;
+
+    public Workers() {
+        this(1);
+    }
+
+    /// @param load the share of its rate at which a worker runs, unless its workload judges time
+    Workers(double load) {
+        this.load = load;
+    }
 
     /// Starts a worker's thread.
     public void start(Workload workload, Worker worker) {
@@ -25,14 +35,15 @@ public final class Workers {
                 workload.judgesTime() ? Thread.ofPlatform().daemon() : Thread.ofVirtual();
         var thread =
                 kind.name(workload.name() + "-" + threads.size())
-                        .unstarted(() -> work(workload.name(), worker));
+                        .unstarted(() -> work(workload, worker));
         threads.add(thread);
         thread.start();
     }
 
-    private void work(String workload, Worker worker) {
+    private void work(Workload workload, Worker worker) {
         try (worker) {
-            long interval = (long) (1e9 / worker.stepsPerSecond());
+            double rate = worker.stepsPerSecond() * (workload.judgesTime() ? 1 : load);
+            long interval = (long) (1e9 / rate);
             // Staggers the workers' first steps.
             long next =
                     System.nanoTime() + ThreadLocalRandom.current().nextLong(Math.max(1, interval));
@@ -45,7 +56,8 @@ public final class Workers {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException | AssertionError e) {
-            problems.add("a worker of %s failed: %s".formatted(workload, ErrorSummary.of(e)));
+            problems.add(
+                    "a worker of %s failed: %s".formatted(workload.name(), ErrorSummary.of(e)));
         }
     }
 

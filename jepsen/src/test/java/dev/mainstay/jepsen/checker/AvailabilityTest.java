@@ -31,6 +31,9 @@ class AvailabilityTest {
 
         assertThat(enough.isValid()).isTrue();
         assertThat(tooFew.anomalies()).extracting(Anomaly::name).containsExactly("unavailable");
+        assertThat(checker.check(calls(0, 100, OpFailure.Kind.TIMEOUT).history()).anomalies())
+                .extracting(Anomaly::name)
+                .containsExactly("never-answered");
     }
 
     @Test

@@ -129,15 +129,6 @@ final class FinalChecks {
             complaints.addAll(Journals.STRICT.complaints(host.name(), host.journal()));
         }
         timeline.compare("no node logs an error of its own", List.of(), complaints);
-        var failures = timeline.failures();
-        var unexplained =
-                failures.stream().filter(failure -> timeline.cause(failure).isEmpty()).toList();
-        timeline.judge(
-                "every error has a cause that the manual names",
-                unexplained.isEmpty(),
-                unexplained.isEmpty()
-                        ? "%,d errors".formatted(failures.size())
-                        : "%,d have none, such as %s"
-                                .formatted(unexplained.size(), unexplained.getFirst()));
+        timeline.judgeErrors();
     }
 }

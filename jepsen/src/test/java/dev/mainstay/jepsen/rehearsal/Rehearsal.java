@@ -1,5 +1,6 @@
 package dev.mainstay.jepsen.rehearsal;
 
+import dev.mainstay.jepsen.cluster.Capacity;
 import dev.mainstay.jepsen.rehearsal.Timeline.Action;
 import dev.mainstay.jepsen.torture.DriverLog;
 import java.nio.file.Path;
@@ -17,16 +18,23 @@ import java.util.concurrent.Semaphore;
 final class Rehearsal {
 
     /// @param minutes the least length: every kind of step runs, however long that takes
-    /// @param rate requests a second
+    /// @param rate requests a second at the full load
     /// @param incident the only kind of incident, or `all`
     /// @param upgrade the unpacked package to which the nodes are upgraded
-    record Plan(long seed, int minutes, int rate, String incident, Path upgrade, Path folder) {}
+    record Plan(
+            long seed,
+            int minutes,
+            int rate,
+            Capacity capacity,
+            String incident,
+            Path upgrade,
+            Path folder) {}
 
     private final Plan plan;
     private final Sites sites;
     private final Subscriber subscriber;
     private final Shop shop = new Shop();
-    private final Timeline timeline = new Timeline();
+    private final Timeline timeline;
     private final Usage usage;
     private final Maintenance maintenance;
     private final CountDownLatch upgraded = new CountDownLatch(1);
@@ -40,6 +48,7 @@ final class Rehearsal {
         this.plan = plan;
         this.sites = sites;
         this.subscriber = subscriber;
+        timeline = new Timeline(plan.capacity());
         usage = new Usage(sites, timeline);
         maintenance =
                 new Maintenance(
@@ -47,8 +56,7 @@ final class Rehearsal {
     }
 
     /// Runs the rehearsal on hosts whose nodes have never started, and writes the report.
-    static List<Timeline.Verdict> run(Plan plan, Sites sites, Subscriber subscriber)
-            throws Exception {
+    static Timeline run(Plan plan, Sites sites, Subscriber subscriber) throws Exception {
         sites.startPrimary();
         var postgres = sites.leader(sites.primary()).database("postgres");
         postgres.run("CREATE DATABASE " + Sites.DATABASE);
@@ -59,10 +67,11 @@ final class Rehearsal {
         sites.awaitHealth();
         var rehearsal = new Rehearsal(plan, sites, subscriber);
         rehearsal.run();
-        return rehearsal.timeline.verdicts();
+        return rehearsal.timeline;
     }
 
     private void run() throws Exception {
+        var rate = plan.rate() * plan.capacity().load();
         var checks = new FinalChecks(sites, subscriber, timeline);
         try (var _ = new DriverLog(plan.folder(), timeline::now);
                 var pools = new ConnectionPools(sites)) {
@@ -71,7 +80,7 @@ final class Rehearsal {
                 threads.execute(() ->
                         attempt(
                                 "the traffic",
-                                () -> traffic.send(shop, plan.seed(), plan.rate(), this::isOver)));
+                                () -> traffic.send(shop, plan.seed(), rate, this::isOver)));
                 threads.execute(() -> attempt("the sampling", () -> usage.sample(this::isOver)));
                 threads.execute(() -> attempt("the maintenance", this::maintain));
                 attempt("the incidents", () -> runIncidents(pools));

@@ -44,15 +44,16 @@ final class RehearsalReport {
 
     void write() throws IOException {
         var bands = timeline.steps().stream().map(RehearsalReport::band).toList();
-        var passed = timeline.verdicts().stream().allMatch(Timeline.Verdict::holds);
-        var page = new SeriesPage("Rehearsal with seed " + plan.seed(), passed, seconds, bands);
+        var page =
+                new SeriesPage(
+                        "Rehearsal with seed " + plan.seed(), timeline.result(), seconds, bands);
         var figures = figures();
         page.figures(figures);
         page.table(
                 "Verdicts",
                 List.of("check", "result", "evidence"),
                 timeline.verdicts().stream()
-                        .map(v -> List.of(v.name(), v.holds() ? "holds" : "BROKEN", v.evidence()))
+                        .map(v -> List.of(v.name(), timeline.word(v), v.evidence()))
                         .toList());
         page.chart("The longest wait, in seconds", Map.of("requests", longestWaits()));
         page.chart("Resident memory, in MiB", byNode(Usage.Sample::residentMib));
@@ -123,6 +124,7 @@ final class RehearsalReport {
     private Map<String, String> figures() {
         var waits = requests.stream().mapToDouble(Request::seconds).sorted().toArray();
         var figures = new LinkedHashMap<String, String>();
+        figures.put("capacity", plan.capacity().percent() + " %");
         figures.put("requests", "%,d in %.0f s".formatted(waits.length, seconds));
         if (waits.length > 0) {
             var prompt = requests.stream().filter(request -> request.seconds() <= 1).count();

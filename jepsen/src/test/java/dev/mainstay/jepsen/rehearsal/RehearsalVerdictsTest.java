@@ -2,6 +2,7 @@ package dev.mainstay.jepsen.rehearsal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.jepsen.cluster.Capacity;
 import java.sql.SQLException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -11,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Plants wrong results in the checks of a [Rehearsal].
 class RehearsalVerdictsTest {
 
-    private final Timeline timeline = new Timeline();
+    private final Timeline timeline = new Timeline(Capacity.FULL);
 
     @Test
     void aLeak_isFound_inObjectsInArraysAndInBoth() {
@@ -85,6 +86,31 @@ class RehearsalVerdictsTest {
 
         assertThat(timeline.cause(timeline.failures().getFirst()).isPresent())
                 .isEqualTo(isExplained);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "60, 9, '', true, PASS",
+        "60, 11, '', true, FAIL",
+        "60, 9, 57P03, true, FAIL",
+        "59, 9, '', true, NOT_JUDGED",
+        "59, 11, 57P03, true, NOT_JUDGED",
+        "59, 9, XX000, true, FAIL",
+        "59, 9, '', false, FAIL"
+    })
+    void aSlowMachine_leavesOnlyTheWaitsUnjudged(
+            int percent, double waited, String error, boolean isRight, Capacity.Verdict result) {
+        var run = new Timeline(new Capacity(percent));
+        run.waited(new Timeline.LongWait("planted", "leader", 0, waited, List.of()));
+        if (!error.isEmpty()) {
+            run.failed("a request", new SQLException("planted", error), 0, "", false);
+        }
+
+        run.compare("the rows", List.of("a"), List.of(isRight ? "a" : "b"));
+        run.judgeWaits();
+        run.judgeErrors();
+
+        assertThat(run.result()).isEqualTo(result);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.mainstay.jepsen.rehearsal;
 
+import dev.mainstay.jepsen.cluster.Capacity;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -106,12 +107,14 @@ final class Timeline {
             String ordinary,
             boolean endsOnDemotion) {}
 
-    record Verdict(String name, boolean holds, String evidence) {}
+    /// @param isOfWaits whether a slow machine could break the check
+    record Verdict(String name, boolean holds, String evidence, boolean isOfWaits) {}
 
     interface Action {
         void run() throws Exception;
     }
 
+    private final Capacity capacity;
     private final long origin = System.nanoTime();
     private final Instant start = Instant.now();
     // All guarded by this.
@@ -122,6 +125,14 @@ final class Timeline {
     private final List<Failure> failures = new ArrayList<>();
     private final List<Verdict> verdicts = new ArrayList<>();
     private double nextWaitLine;
+
+    Timeline(Capacity capacity) {
+        this.capacity = capacity;
+    }
+
+    Capacity capacity() {
+        return capacity;
+    }
 
     double now() {
         return (System.nanoTime() - origin) / 1e9;
@@ -209,10 +220,30 @@ final class Timeline {
                                         .formatted(
                                                 tooLong, unexcused(wait), wait.due(), wait.pool()))
                         .orElse("none waits %.0f s".formatted(LONG_WAIT));
-        judge(
-                "no request waits over %d s, except while the sites switch".formatted(WAIT_MAX),
-                tooLong == 0,
-                evidence);
+        var name = "no request waits over %d s, except while the sites switch".formatted(WAIT_MAX);
+        add(new Verdict(name, tooLong == 0, evidence, true));
+    }
+
+    /// Judges the errors, once all steps have ended. A slow machine can cost a leader its term at
+    /// any time, so an error that the manual says to retry belongs to the verdict on waits.
+    synchronized void judgeErrors() {
+        for (var isRetried : List.of(false, true)) {
+            var errors =
+                    failures.stream()
+                            .filter(f -> RETRIED.contains(f.state()) == isRetried)
+                            .toList();
+            var unexplained = errors.stream().filter(failure -> cause(failure).isEmpty()).toList();
+            var name =
+                    isRetried
+                            ? "every error has a cause that the manual names"
+                            : "every error is one that the manual says to retry";
+            var evidence =
+                    unexplained.isEmpty()
+                            ? "%,d errors".formatted(failures.size())
+                            : "%,d do not, such as %s"
+                                    .formatted(unexplained.size(), unexplained.getFirst());
+            add(new Verdict(name, unexplained.isEmpty(), evidence, isRetried));
+        }
     }
 
     /// Returns the seconds of a wait that lie outside the switches of the sites.
@@ -247,8 +278,26 @@ final class Timeline {
     }
 
     synchronized void judge(String name, boolean holds, String evidence) {
-        verdicts.add(new Verdict(name, holds, evidence));
-        say("%s %s: %s".formatted(holds ? "holds  " : "BROKEN ", name, evidence));
+        add(new Verdict(name, holds, evidence, false));
+    }
+
+    private synchronized void add(Verdict verdict) {
+        verdicts.add(verdict);
+        say("%-10s %s: %s".formatted(word(verdict), verdict.name(), verdict.evidence()));
+    }
+
+    String word(Verdict verdict) {
+        if (verdict.isOfWaits() && !capacity.judgesWaits()) {
+            return "not judged";
+        }
+        return verdict.holds() ? "holds" : "BROKEN";
+    }
+
+    /// Returns the verdict on the whole run.
+    synchronized Capacity.Verdict result() {
+        return capacity.verdict(
+                verdicts.stream().allMatch(verdict -> verdict.holds() || verdict.isOfWaits()),
+                verdicts.stream().allMatch(verdict -> verdict.holds() || !verdict.isOfWaits()));
     }
 
     /// Judges whether both have the same rows equally often, in any order.

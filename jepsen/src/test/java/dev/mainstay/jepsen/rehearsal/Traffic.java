@@ -7,6 +7,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.sql.SQLTransientConnectionException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Random;
@@ -32,7 +33,7 @@ final class Traffic {
 
     private static final int ATTEMPT_SECONDS = 5;
     private static final double QUEUE_SECONDS = 1;
-    private static final double GIVE_UP_SECONDS = 180;
+    private static final Duration GIVE_UP = Duration.ofMinutes(3);
 
     private final Timeline timeline;
     private final ConnectionPools pools;
@@ -49,7 +50,7 @@ final class Traffic {
     }
 
     /// Sends requests until `isOver`, and returns when all have ended.
-    void send(Shop shop, long seed, int perSecond, BooleanSupplier isOver)
+    void send(Shop shop, long seed, double perSecond, BooleanSupplier isOver)
             throws InterruptedException {
         var random = new Random(seed);
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -92,7 +93,7 @@ final class Traffic {
 
     private boolean retry(
             Shop.Request request, HikariDataSource own, double due, RequestTrace trace) {
-        var limit = due + GIVE_UP_SECONDS;
+        var limit = due + timeline.capacity().patience(GIVE_UP).toSeconds();
         var later = pools.isOfDriver(own) ? own : pools.fallback();
         var first = timeline.now() - due < QUEUE_SECONDS ? own : later;
         for (var pool = first; ; pool = later) {

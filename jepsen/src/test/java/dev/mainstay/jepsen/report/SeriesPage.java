@@ -1,5 +1,6 @@
 package dev.mainstay.jepsen.report;
 
+import dev.mainstay.jepsen.cluster.Capacity.Verdict;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,9 +18,9 @@ public final class SeriesPage {
     private final Page page;
     private final Chart.Backdrop backdrop;
 
-    public SeriesPage(String title, boolean hasPassed, double seconds, List<FaultBand> bands) {
+    public SeriesPage(String title, Verdict verdict, double seconds, List<FaultBand> bands) {
         page = new Page(title);
-        page.banner(title, hasPassed, hasPassed ? "passed" : "failed");
+        page.banner(title, verdict == Verdict.PASS, verdict.text());
         backdrop = new Chart.Backdrop(seconds, bands, List.of());
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.jepsen.checker.CheckerVerdict;
+import dev.mainstay.jepsen.cluster.Capacity;
 import dev.mainstay.jepsen.history.HistoryFile;
 import dev.mainstay.jepsen.nemesis.FaultPace;
 import java.io.IOException;
@@ -35,6 +36,7 @@ class RunDriverTest {
 
     private final Queue<String> diary = new ConcurrentLinkedQueue<>();
     @TempDir private Path home;
+    private Capacity capacity = Capacity.FULL;
     private Path folder = Path.of("");
     private FakeArena arena = new FakeArena(Path.of(""));
 
@@ -106,12 +108,14 @@ class RunDriverTest {
     }
 
     @Test
-    void aNodeThatDoesNotServeInTheEnd_failsTheRun() throws Exception {
+    void aNodeThatDoesNotServeInTheEnd_failsTheRun_evenIfTheWaitsAreNotJudged() throws Exception {
+        capacity = new Capacity(59);
         arena.silent.add(1);
 
         var ran = run(workload("a", () -> {}), new FakeNemesis("kill", true, diary));
 
         assertThat(anomalies(ran)).contains("not-live");
+        assertThat(ran.findings().judgements()).anyMatch(UnjudgedWaits::is);
     }
 
     @Test
@@ -293,6 +297,7 @@ class RunDriverTest {
                 List.copyOf(workloads),
                 List.copyOf(nemeses),
                 timing,
+                capacity,
                 "t/",
                 7,
                 _ -> {

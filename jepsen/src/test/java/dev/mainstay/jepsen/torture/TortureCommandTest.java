@@ -2,16 +2,24 @@ package dev.mainstay.jepsen.torture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.jepsen.checker.ProgressChecker;
+import dev.mainstay.jepsen.cluster.Capacity;
 import dev.mainstay.jepsen.history.CallMetadata;
+import dev.mainstay.jepsen.history.Event;
 import dev.mainstay.jepsen.history.HistoryFile;
 import dev.mainstay.jepsen.history.HistoryWriter;
+import dev.mainstay.jepsen.history.OpFailure;
 import dev.mainstay.jepsen.history.Recorder;
+import dev.mainstay.jepsen.report.CallTable;
+import dev.mainstay.jepsen.report.RunRecord;
+import dev.mainstay.jepsen.report.ScopedVerdict;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -156,6 +164,55 @@ class TortureCommandTest {
         assertThat(ran.code()).isEqualTo(1);
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    false | 41 | 1 |  true | 0 | seed unknown
+                    false | 41 | 9 |  true | 1 | (missing progress: long-outage)
+                     true | 41 | 1 |  true | 3 | (no wrong answer; waits not judged)
+                     true | 41 | 9 |  true | 3 | (no wrong answer; waits not judged)
+                     true | 41 | 9 | false | 1 | (missing progress: never-recovered; not judged: run/waits)
+                     true | 40 | 1 |  true | 1 | (wrong answer: not-linearizable; not judged: run/waits)
+                    """)
+    void aSlowMachine_leavesOnlyTheWaitsUnjudged(
+            boolean isSlow, long read, int seconds, boolean commits, int code, String end)
+            throws Exception {
+        try (var writer = new HistoryWriter(home.resolve(HistoryFile.NAME))) {
+            var recorder = new Recorder(writer);
+            write(recorder, 41, read);
+            var update =
+                    recorder.invoke(
+                            2, "progress", ProgressChecker.OWN_ROW, null, CallMetadata.node("n1"));
+            writer.accept(
+                    new Event(
+                            update.index() + 1,
+                            update.nanos() + Duration.ofSeconds(seconds).toNanos(),
+                            update.process(),
+                            commits ? Event.Type.OK : Event.Type.INFO,
+                            update.workload(),
+                            update.function(),
+                            null,
+                            commits ? null : new OpFailure(OpFailure.Kind.TIMEOUT, "planted"),
+                            update.about()));
+        }
+        if (isSlow) {
+            var unjudged = new ScopedVerdict("run", UnjudgedWaits.on(new Capacity(59)), 0);
+            RunFolder.write(
+                    home,
+                    new RunRecord(
+                            "", Map.of(), "", List.of(unjudged), List.of(), List.of(), Map.of()),
+                    new CallTable());
+        }
+
+        var ran = run("--check", home.toString());
+
+        assertThat(ran.lastLine()).endsWith(end);
+        assertThat(ran.code()).isEqualTo(code);
+        assertThat(ran.out().contains("valid    progress/health")).isEqualTo(!isSlow);
+    }
+
     @Test
     void aHistoryThatCannotBeRead_isNotJudged() throws Exception {
         Files.writeString(home.resolve("history.jsonl"), "no event\nnor this\n");
@@ -207,16 +264,19 @@ class TortureCommandTest {
     /// A history of one write and one read of key 5, and a fault.
     private void write(long written, long read) throws IOException {
         try (var writer = new HistoryWriter(home.resolve(HistoryFile.NAME))) {
-            var recorder = new Recorder(writer);
-            var fault = recorder.fault("kill/leader", null);
-            var about = CallMetadata.node("n1");
-            var write = recorder.invoke(0, "register", "write", List.of(5L, written), about);
-            recorder.ok(write, write.value(), about.at(11, 1));
-            recorder.healed(fault, Map.of("proven", true, "trace", "term 1 -> 2"));
-            var asked = about.withMode("strict");
-            var reading = recorder.invoke(1, "register", "read", Arrays.asList(5L, null), asked);
-            recorder.ok(reading, List.of(5L, read), asked.at(11, 1));
+            write(new Recorder(writer), written, read);
         }
+    }
+
+    private static void write(Recorder recorder, long written, long read) {
+        var fault = recorder.fault("kill/leader", null);
+        var about = CallMetadata.node("n1");
+        var write = recorder.invoke(0, "register", "write", List.of(5L, written), about);
+        recorder.ok(write, write.value(), about.at(11, 1));
+        recorder.healed(fault, Map.of("proven", true, "trace", "term 1 -> 2"));
+        var asked = about.withMode("strict");
+        var reading = recorder.invoke(1, "register", "read", Arrays.asList(5L, null), asked);
+        recorder.ok(reading, List.of(5L, read), asked.at(11, 1));
     }
 
     private static Ran run(String... arguments) {
