@@ -8,6 +8,7 @@ import dev.mainstay.jepsen.cluster.ExternalCommand;
 import dev.mainstay.jepsen.cluster.MainstayCluster;
 import dev.mainstay.jepsen.cluster.PostgresServers;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -349,6 +350,25 @@ class MoveInTest {
             for (int port : List.of(postgres.port(0), cluster.sqlPort(0))) {
                 query(port, "postgres", "DROP ROLE IF EXISTS c_both, c_group, c_md5");
             }
+        }
+    }
+
+    @Test
+    void aRuleOfTheSourceThatKeepsARoleOut_stopsTheMove() throws Exception {
+        var move = new Move("guarded", "CREATE TABLE t (n int PRIMARY KEY)");
+        var file = Path.of(move.onSource("SHOW hba_file").getFirst());
+        var rules = Files.readString(file);
+        Files.writeString(
+                file, "host guarded former all reject\nhost other all all reject\n" + rules);
+        try {
+            assertThat(move.fails("--check"))
+                    .contains(
+                            "error: pg_hba.conf: the target lacks the rules in these lines, which"
+                                    + " keep clients out: 1. ");
+            assertThat(move.succeeds("--check", "--leave-out", "pg_hba.conf"))
+                    .contains("pg_hba.conf: left out");
+        } finally {
+            Files.writeString(file, rules);
         }
     }
 

@@ -33,6 +33,17 @@ final class RuleCopy {
                 AND current_setting('server_version_num')::int >= 160000 ORDER BY 1
             """;
 
+    /// The rules of `pg_hba.conf` under which a right password does not open the moved database.
+    /// Each row has the rule and its line.
+    private static final String LOGIN_BARS =
+            """
+            SELECT (type, user_name, address, netmask, auth_method)::text, line_number
+            FROM pg_hba_file_rules WHERE type LIKE 'host%'
+                AND (auth_method IN ('reject', 'cert') OR options::text ~ 'clientcert=')
+                AND EXISTS (SELECT FROM unnest(database) name
+                    WHERE name = current_database() OR name ~ '^(/|all$|same(user|role|group)$)')
+            """;
+
     /// A rule that only one side has, or that has another value on each.
     private record Difference(String name, @Nullable Rule wanted, @Nullable Rule found) {
         List<String> roles() {
@@ -233,6 +244,7 @@ final class RuleCopy {
             }
         }
         checkCreators(findings);
+        checkLogins(findings);
         var found = RuleReader.ofTarget(target, hasPasswords);
         for (var name : leftOut) {
             if ((wanted.containsKey(name) || found.containsKey(name)) && !findings.mentions(name)) {
@@ -252,6 +264,24 @@ final class RuleCopy {
                         "would cover every role that is not a superuser, as in PostgreSQL 15: run"
                                 + " ALTER SYSTEM SET ha.createrole_rules = 18 on the target");
             }
+        }
+    }
+
+    private void checkLogins(Findings findings) {
+        if (!source.isTrue("SELECT has_table_privilege('pg_hba_file_rules', 'select')")) {
+            return;
+        }
+        var present = target.column(LOGIN_BARS);
+        var lines =
+                source.rows(LOGIN_BARS).stream()
+                        .filter(row -> !present.contains(row.getFirst()))
+                        .map(List::getLast)
+                        .toList();
+        if (!lines.isEmpty()) {
+            findings.difference(
+                    "pg_hba.conf",
+                    "the target lacks the rules in these lines, which keep clients out: %s. Give its nodes these rules in security.hba_file"
+                            .formatted(String.join(", ", lines)));
         }
     }
 
