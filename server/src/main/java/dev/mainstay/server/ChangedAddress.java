@@ -1,7 +1,7 @@
 package dev.mainstay.server;
 
 import dev.mainstay.consensus.Member;
-import dev.mainstay.server.cli.remote.MemberAddresses;
+import dev.mainstay.server.config.MemberAddresses;
 import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.HexFormat;

@@ -5,18 +5,19 @@ import dev.mainstay.consensus.Identity;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.ratis.RaftFiles;
 import dev.mainstay.server.backup.StateImage;
-import dev.mainstay.server.cli.remote.ConnectionOptions;
-import dev.mainstay.server.cli.remote.NeighbourCheck;
-import dev.mainstay.server.cli.terminal.CommandFailure;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.follow.FollowFile;
 import dev.mainstay.server.gateway.CascadingReplicas;
 import dev.mainstay.server.gateway.FormatGate;
 import dev.mainstay.server.gateway.StandbyAddresses;
 import dev.mainstay.server.group.StoreDirectory;
+import dev.mainstay.server.peer.NeighbourCheck;
+import dev.mainstay.server.security.Tls;
 import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.storage.StorageFailure;
+import io.grpc.ChannelCredentials;
+import io.grpc.InsecureChannelCredentials;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -46,7 +47,7 @@ record UpgradeCheck(NodeConfig config, Identity identity) {
             }
         } catch (StorageFailure e) {
             LoggerFactory.getLogger(UpgradeCheck.class).debug("the start deals with the state", e);
-        } catch (CommandFailure e) {
+        } catch (CannotStartException e) {
             throw new CannotStartException(e.getMessage() + ". The data here are unchanged", e);
         }
     }
@@ -57,7 +58,7 @@ record UpgradeCheck(NodeConfig config, Identity identity) {
             if (FormatGate.inUse(store) < FormatGate.OLDEST_FORMAT) {
                 askNeighbours(store);
             }
-        } catch (CommandFailure e) {
+        } catch (CannotStartException e) {
             throw new IOException(e.getMessage(), e);
         }
     }
@@ -79,7 +80,7 @@ record UpgradeCheck(NodeConfig config, Identity identity) {
         return false;
     }
 
-    private void askNeighbours(Store store) throws IOException, CommandFailure {
+    private void askNeighbours(Store store) throws IOException, CannotStartException {
         long group = identity.group();
         var members = new ArrayList<>(RaftFiles.members(identity));
         members.addAll(new CascadingReplicas(group, () -> store).registered().members());
@@ -95,6 +96,15 @@ record UpgradeCheck(NodeConfig config, Identity identity) {
         }
         members.removeIf(member -> member.id().equals(identity.member()));
         members.stream().map(Member::grpcAddress).forEach(addresses::add);
-        NeighbourCheck.require(ConnectionOptions.of(config.security(), null), group, addresses);
+        NeighbourCheck.require(credentials(config.security()), group, addresses);
+    }
+
+    private static ChannelCredentials credentials(NodeConfig.Security security) throws IOException {
+        var certificate = security.certificate();
+        var key = security.key();
+        return security.areMembersEncrypted() && certificate != null && key != null
+                ? Tls.open(new Tls.Pems(certificate, key, security.memberAuthority()))
+                        .channelCredentials()
+                : InsecureChannelCredentials.create();
     }
 }

@@ -13,7 +13,7 @@ import dev.mainstay.server.archive.recovery.RecoveryTarget;
 import dev.mainstay.server.archive.store.ArchiveFiles;
 import dev.mainstay.server.archive.store.TransferMonitor;
 import dev.mainstay.server.backup.InitialState;
-import dev.mainstay.server.cli.remote.MemberAddresses;
+import dev.mainstay.server.config.MemberAddresses;
 import dev.mainstay.server.restore.ClusterSeeding;
 import dev.mainstay.support.Await;
 import java.io.IOException;

@@ -17,9 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -88,7 +86,12 @@ class MoveInTest {
                         .redirectErrorStream(true)
                         .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                         .start();
-        var probe = new Probe();
+        var probe =
+                new ProbingClient(() ->
+                        connect(
+                                "127.0.0.1:" + postgres.port(0) + "," + nodes(),
+                                "bank",
+                                "&targetServerType=primary&hostRecheckSeconds=0"));
         var prober = Thread.ofPlatform().start(probe);
         try {
             var output = move.succeeds("--cut-over");
@@ -803,7 +806,7 @@ class MoveInTest {
         }
     }
 
-    private static List<String> query(Connection connection, String sql) throws SQLException {
+    static List<String> query(Connection connection, String sql) throws SQLException {
         try (var statement = connection.createStatement()) {
             var values = new ArrayList<String>();
             var rows = statement.execute(sql) ? statement.getResultSet() : null;
@@ -811,36 +814,6 @@ class MoveInTest {
                 values.add(rows.getString(1));
             }
             return values;
-        }
-    }
-
-    /// An application that lists the source and the nodes, and writes to whichever takes writes.
-    private static final class Probe implements Runnable {
-        private static final long PAUSE_NANOS = 20_000_000;
-
-        final List<String> acknowledged = new CopyOnWriteArrayList<>();
-
-        /// Read after the thread has ended.
-        long gapMax;
-
-        @Override
-        public void run() {
-            var hosts = "127.0.0.1:" + postgres.port(0) + "," + nodes();
-            long last = System.nanoTime();
-            while (!Thread.currentThread().isInterrupted()) {
-                try (var session =
-                        connect(hosts, "bank", "&targetServerType=primary&hostRecheckSeconds=0")) {
-                    while (!Thread.currentThread().isInterrupted()) {
-                        acknowledged.addAll(
-                                query(session, "INSERT INTO probe DEFAULT VALUES RETURNING id"));
-                        gapMax = Math.max(gapMax, System.nanoTime() - last);
-                        last = System.nanoTime();
-                        LockSupport.parkNanos(PAUSE_NANOS);
-                    }
-                } catch (SQLException _) {
-                    LockSupport.parkNanos(PAUSE_NANOS);
-                }
-            }
         }
     }
 }

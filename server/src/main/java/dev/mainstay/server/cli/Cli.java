@@ -3,13 +3,11 @@ package dev.mainstay.server.cli;
 import dev.mainstay.server.cli.local.ClusterCommand;
 import dev.mainstay.server.cli.start.CheckParametersCommand;
 import dev.mainstay.server.cli.start.DiscoverCommand;
-import dev.mainstay.server.cli.start.NoNodes;
 import dev.mainstay.server.cli.start.NodeStarter;
 import dev.mainstay.server.cli.start.ReadTextCommand;
 import dev.mainstay.server.cli.start.RecoverCommand;
 import dev.mainstay.server.cli.start.ServerCommand;
 import dev.mainstay.server.cli.start.SettingsCommand;
-import dev.mainstay.server.cli.start.StartRefused;
 import dev.mainstay.server.cli.terminal.CommandFailure;
 import dev.mainstay.server.cli.terminal.FileErrors;
 import dev.mainstay.server.cli.terminal.HelpCommand;
@@ -22,9 +20,13 @@ import dev.mainstay.server.release.Build;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
 
 /// The command `mainstay`.
 @Command(
@@ -37,6 +39,8 @@ import picocli.CommandLine.Command;
                         + " manual begins at docs/README.md.",
         subcommands = HelpCommand.class)
 public final class Cli {
+
+    @Spec private @Nullable CommandSpec spec;
 
     private Cli() {}
 
@@ -102,13 +106,13 @@ public final class Cli {
             mixinStandardHelpOptions = true,
             description = "Prints a completion script for bash and zsh.")
     void completion() {
-        Terminal.print(AutoComplete.bash("mainstay", commands(new NoNodes())));
+        Terminal.print(AutoComplete.bash("mainstay", Objects.requireNonNull(spec).commandLine()));
     }
 
     private static int explain(Exception e, CommandLine command, CommandLine.ParseResult parsed)
             throws Exception {
         return switch (e) {
-            case CommandFailure _, BadConfig _, StartRefused _ ->
+            case CommandFailure _, BadConfig _ ->
                     say(command.getErr(), String.valueOf(e.getMessage()));
             case IOException io -> say(command.getErr(), FileErrors.of(io));
             default -> throw e;

@@ -1,5 +1,6 @@
 package dev.mainstay.server.cli;
 
+import dev.mainstay.consensus.Bootstrap;
 import dev.mainstay.server.archive.recovery.ArchiveRestore;
 import dev.mainstay.server.archive.recovery.RecoveryPlan;
 import dev.mainstay.server.archive.recovery.RecoveryTarget;
@@ -10,19 +11,17 @@ import dev.mainstay.server.cli.local.ClusterFolder;
 import dev.mainstay.server.cli.local.LaunchCommand;
 import dev.mainstay.server.cli.local.LocalCluster;
 import dev.mainstay.server.cli.local.StartOptions;
-import dev.mainstay.server.cli.remote.MemberAddresses;
-import dev.mainstay.server.cli.start.BootstrapOptions;
 import dev.mainstay.server.cli.start.DirectoryLock;
 import dev.mainstay.server.cli.start.IntentOptions;
 import dev.mainstay.server.cli.start.NodeStarter;
 import dev.mainstay.server.cli.start.OwnCertificates;
 import dev.mainstay.server.cli.start.ServerCommand;
-import dev.mainstay.server.cli.start.StartRefused;
 import dev.mainstay.server.cli.terminal.CommandFailure;
 import dev.mainstay.server.cli.terminal.ProgressBar;
 import dev.mainstay.server.cli.terminal.Terminal;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.ConfigLoader;
+import dev.mainstay.server.config.MemberAddresses;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.security.CertificateAuthority;
 import java.io.IOException;
@@ -158,8 +157,7 @@ final class RestoreCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call()
-            throws CommandFailure, BadConfig, StartRefused, IOException, InterruptedException {
+    public Integer call() throws CommandFailure, BadConfig, IOException, InterruptedException {
         var asked = target == null ? new Target() : target;
         // A local cluster is a trial, and a check creates nothing.
         if (asked.config == null) {
@@ -194,7 +192,7 @@ final class RestoreCommand implements Callable<Integer> {
     }
 
     private int restoreArchive(Target asked)
-            throws CommandFailure, BadConfig, StartRefused, IOException, InterruptedException {
+            throws CommandFailure, BadConfig, IOException, InterruptedException {
         var wanted = stop == null ? RecoveryTarget.NEWEST : stop.target();
         // Reading the archive may take long, so the cheap refusals come first.
         if (asked.directory != null && !folder(asked.directory).isFree()) {
@@ -235,7 +233,7 @@ final class RestoreCommand implements Callable<Integer> {
     }
 
     private int restore(Target asked, InitialState state)
-            throws CommandFailure, BadConfig, StartRefused, IOException, InterruptedException {
+            throws CommandFailure, BadConfig, IOException, InterruptedException {
         if (asked.directory != null) {
             var settings = new HashMap<>(archive.settings());
             if (intent.isReplacement()) {
@@ -249,7 +247,7 @@ final class RestoreCommand implements Callable<Integer> {
     }
 
     private void restore(Path configFile, InitialState state)
-            throws CommandFailure, BadConfig, StartRefused, IOException {
+            throws CommandFailure, BadConfig, IOException {
         var config = ConfigLoader.load(configFile);
         try (var _ = DirectoryLock.take(config.directory())) {
             requireEmpty(config);
@@ -261,7 +259,7 @@ final class RestoreCommand implements Callable<Integer> {
                     starter.restore(
                             config.group() == 0 ? state : state.withOwnOrigin(),
                             config.directory(),
-                            new BootstrapOptions(group, self.id(), List.of(self)));
+                            new Bootstrap(self.id(), group, List.of(self)));
             if (OwnCertificates.createAuthority(config, isEncrypted)) {
                 Terminal.print(
                         "A backup holds no private keys, so the cluster has a new certificate authority. Clients need its %s, and new certificates: mainstay certificate NAME --config %s"

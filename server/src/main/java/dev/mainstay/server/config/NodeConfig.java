@@ -220,6 +220,10 @@ public record NodeConfig(
                     areMembersEncrypted);
         }
 
+        public @Nullable Path memberAuthority() {
+            return memberCa == null ? clientCa : memberCa;
+        }
+
         /// Returns whether a client of the SQL port at this address needs TLS.
         public boolean needsTlsForSql(InetAddress address) {
             return certificate != null

@@ -12,8 +12,6 @@ import dev.mainstay.consensus.WaitingEntries;
 import dev.mainstay.consensus.ratis.OfflineLog;
 import dev.mainstay.server.backup.NextEpoch;
 import dev.mainstay.server.backup.StateImage;
-import dev.mainstay.server.cli.start.NodeStarter.Consent;
-import dev.mainstay.server.cli.start.NodeStarter.Survivor;
 import dev.mainstay.server.group.StoreDirectory;
 import dev.mainstay.server.security.CertificateAuthority;
 import dev.mainstay.statemachine.Store;
@@ -35,6 +33,16 @@ public final class MajorityRecovery {
     private static final String KEPT = "before-recovery";
     private static final Set<String> STAY =
             Set.of("lock", "founding", KEPT, "lost+found", CertificateAuthority.FOLDER);
+
+    /// The last log entry that a survivor has.
+    ///
+    /// @param micros its time, in microseconds since 1970
+    public record Survivor(long term, long index, long micros) {}
+
+    /// Asks the operator to confirm a recovery.
+    public interface Consent {
+        boolean isGiven(Survivor last) throws IOException;
+    }
 
     private MajorityRecovery() {}
 

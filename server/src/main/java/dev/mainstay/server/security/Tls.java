@@ -1,5 +1,7 @@
 package dev.mainstay.server.security;
 
+import io.grpc.ChannelCredentials;
+import io.grpc.TlsChannelCredentials;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
@@ -191,6 +193,11 @@ public final class Tls {
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot use " + files.certificate + ": " + e.getMessage(), e);
         }
+    }
+
+    /// Returns what a gRPC client needs to show this certificate, and to trust its authority.
+    public ChannelCredentials channelCredentials() {
+        return TlsChannelCredentials.newBuilder().keyManager(keys()).trustManager(trust()).build();
     }
 
     private static Own readOwn(Pems files) throws IOException, GeneralSecurityException {

@@ -1,5 +1,6 @@
 package dev.mainstay.server.cli;
 
+import dev.mainstay.consensus.Bootstrap;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.Role;
@@ -7,10 +8,11 @@ import dev.mainstay.server.admin.http.HttpPort;
 import dev.mainstay.server.admin.http.StandingGateway;
 import dev.mainstay.server.backup.InitialState;
 import dev.mainstay.server.backup.NextEpoch;
-import dev.mainstay.server.cli.start.BootstrapOptions;
 import dev.mainstay.server.cli.start.NodeStarter;
-import dev.mainstay.server.cli.start.StartRefused;
+import dev.mainstay.server.cli.terminal.CommandFailure;
 import dev.mainstay.server.config.NodeConfig;
+import dev.mainstay.server.restore.MajorityRecovery.Consent;
+import dev.mainstay.server.restore.MajorityRecovery.Survivor;
 import dev.mainstay.server.security.AccessControl;
 import dev.mainstay.server.security.Authenticators;
 import dev.mainstay.server.telemetry.Metrics;
@@ -32,23 +34,22 @@ public final class FakeNode implements NodeStarter {
     }
 
     @Override
-    public void writeBootstrap(Path dataDirectory, BootstrapOptions bootstrap) throws IOException {
+    public void writeBootstrap(Path dataDirectory, Bootstrap bootstrap) throws IOException {
         var lines = new ArrayList<String>();
-        lines.add(bootstrap.self().toString());
-        bootstrap.members().forEach(m -> lines.add(m.id().toString()));
+        lines.add(bootstrap.member().toString());
+        bootstrap.voters().forEach(m -> lines.add(m.id().toString()));
         Files.write(dataDirectory.resolve(FILE), lines);
     }
 
     @Override
-    public Path restore(InitialState backup, Path dataDirectory, BootstrapOptions bootstrap)
+    public Path restore(InitialState backup, Path dataDirectory, Bootstrap bootstrap)
             throws IOException {
         writeBootstrap(dataDirectory, bootstrap);
         return dataDirectory;
     }
 
     @Override
-    public boolean recover(
-            Path dataDirectory, BootstrapOptions bootstrap, NextEpoch next, Consent consent)
+    public boolean recover(Path dataDirectory, Bootstrap bootstrap, NextEpoch next, Consent consent)
             throws IOException {
         if (!consent.isGiven(new Survivor(1, 7, 0))) {
             return false;
@@ -67,10 +68,10 @@ public final class FakeNode implements NodeStarter {
     }
 
     @Override
-    public MemberId start(NodeConfig config) throws StartRefused, IOException {
+    public MemberId start(NodeConfig config) throws CommandFailure, IOException {
         var file = config.directory().resolve(FILE);
         if (!Files.exists(file)) {
-            throw new StartRefused("the data directory belongs to no member");
+            throw new CommandFailure("the data directory belongs to no member");
         }
         var ids = Files.readAllLines(file).stream().map(MemberId::parse).toList();
         var self = ids.getFirst();

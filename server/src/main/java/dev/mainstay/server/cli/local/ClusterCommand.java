@@ -4,7 +4,6 @@ import dev.mainstay.server.backup.InitialState;
 import dev.mainstay.server.cli.start.IntentOptions;
 import dev.mainstay.server.cli.start.NodeStarter;
 import dev.mainstay.server.cli.start.StandbySource;
-import dev.mainstay.server.cli.start.StartRefused;
 import dev.mainstay.server.cli.terminal.CommandFailure;
 import dev.mainstay.server.cli.terminal.HelpCommand;
 import dev.mainstay.server.cli.terminal.Terminal;
@@ -86,7 +85,7 @@ public final class ClusterCommand {
                             paramLabel = "PRIMARY",
                             description = StandbySource.DESCRIPTION)
                     @Nullable String standbyOf)
-            throws CommandFailure, BadConfig, StartRefused, IOException, InterruptedException {
+            throws CommandFailure, BadConfig, IOException, InterruptedException {
         var checked = settings == null ? Map.<String, String>of() : checked(settings);
         if (backup != null && standbyOf != null) {
             throw new CommandFailure("a standby takes its data from its primary: leave out --from");
@@ -281,7 +280,7 @@ public final class ClusterCommand {
             @Parameters(paramLabel = "N", description = NODE) String name,
             @Mixin IntentOptions intent,
             @Option(names = "--yes", description = "Do not ask for confirmation.") boolean isAgreed)
-            throws CommandFailure, BadConfig, StartRefused, IOException, InterruptedException {
+            throws CommandFailure, BadConfig, IOException, InterruptedException {
         return cluster().recover(node(name), intent, isAgreed);
     }
 

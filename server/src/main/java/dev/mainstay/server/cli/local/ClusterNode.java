@@ -2,12 +2,12 @@ package dev.mainstay.server.cli.local;
 
 import dev.mainstay.consensus.Identity;
 import dev.mainstay.server.cli.remote.ConnectionOptions;
-import dev.mainstay.server.cli.remote.MemberAddresses;
 import dev.mainstay.server.cli.remote.NodeReport;
 import dev.mainstay.server.cli.remote.RemoteAdmin;
 import dev.mainstay.server.cli.terminal.CommandFailure;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.ConfigLoader;
+import dev.mainstay.server.config.MemberAddresses;
 import dev.mainstay.server.config.MemoryPlan;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.support.NetworkPartition;

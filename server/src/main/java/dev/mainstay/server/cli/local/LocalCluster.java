@@ -1,17 +1,16 @@
 package dev.mainstay.server.cli.local;
 
 import dev.mainstay.consensus.Member;
-import dev.mainstay.server.cli.remote.MemberAddresses;
 import dev.mainstay.server.cli.remote.NodeReport;
 import dev.mainstay.server.cli.remote.RemoteAdmin;
 import dev.mainstay.server.cli.start.DirectoryLock;
 import dev.mainstay.server.cli.start.IntentOptions;
 import dev.mainstay.server.cli.start.NodeStarter;
 import dev.mainstay.server.cli.start.PortCheck;
-import dev.mainstay.server.cli.start.StartRefused;
 import dev.mainstay.server.cli.terminal.CommandFailure;
 import dev.mainstay.server.cli.terminal.Terminal;
 import dev.mainstay.server.config.BadConfig;
+import dev.mainstay.server.config.MemberAddresses;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.support.Deadline;
 import java.io.IOException;
@@ -46,7 +45,7 @@ public final class LocalCluster {
     /// Creates the cluster if there is none, starts the nodes that are not running, and returns
     /// when there is a leader and every node has answered or died.
     public int start(StartOptions options)
-            throws CommandFailure, BadConfig, StartRefused, IOException, InterruptedException {
+            throws CommandFailure, BadConfig, IOException, InterruptedException {
         long begin = System.nanoTime();
         if (!folder.isFree()) {
             folder.read();
@@ -421,7 +420,7 @@ public final class LocalCluster {
     }
 
     int recover(ClusterNode node, IntentOptions intent, boolean isAgreed)
-            throws CommandFailure, BadConfig, StartRefused, IOException, InterruptedException {
+            throws CommandFailure, BadConfig, IOException, InterruptedException {
         try (var _ = DirectoryLock.take(folder.path())) {
             return new LocalRecovery(this, folder, starter)
                     .recover(node, nodes(), intent, isAgreed);

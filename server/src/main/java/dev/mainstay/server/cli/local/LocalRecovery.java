@@ -1,14 +1,13 @@
 package dev.mainstay.server.cli.local;
 
-import dev.mainstay.server.cli.remote.MemberAddresses;
 import dev.mainstay.server.cli.start.IntentOptions;
 import dev.mainstay.server.cli.start.NodeStarter;
 import dev.mainstay.server.cli.start.PortCheck;
 import dev.mainstay.server.cli.start.RecoverCommand;
-import dev.mainstay.server.cli.start.StartRefused;
 import dev.mainstay.server.cli.terminal.CommandFailure;
 import dev.mainstay.server.cli.terminal.Terminal;
 import dev.mainstay.server.config.BadConfig;
+import dev.mainstay.server.config.MemberAddresses;
 import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.util.List;
@@ -35,7 +34,7 @@ final class LocalRecovery {
     /// command is interrupted after that, `cluster replace` brings each of them back.
     int recover(
             ClusterNode survivor, List<ClusterNode> nodes, IntentOptions intent, boolean isAgreed)
-            throws CommandFailure, BadConfig, StartRefused, IOException, InterruptedException {
+            throws CommandFailure, BadConfig, IOException, InterruptedException {
         intent.check(survivor.config().archive());
         cluster.stop(nodes);
         var before = folder.read();

@@ -1,18 +1,17 @@
 package dev.mainstay.server.cli.local;
 
+import dev.mainstay.consensus.Bootstrap;
 import dev.mainstay.consensus.DurableFiles;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.server.backup.InitialState;
-import dev.mainstay.server.cli.remote.MemberAddresses;
-import dev.mainstay.server.cli.start.BootstrapOptions;
 import dev.mainstay.server.cli.start.DirectoryLock;
 import dev.mainstay.server.cli.start.NodeStarter;
 import dev.mainstay.server.cli.start.PortCheck;
 import dev.mainstay.server.cli.start.ServerCommand;
 import dev.mainstay.server.cli.start.StandbySource;
-import dev.mainstay.server.cli.start.StartRefused;
 import dev.mainstay.server.cli.terminal.CommandFailure;
 import dev.mainstay.server.config.BadConfig;
+import dev.mainstay.server.config.MemberAddresses;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.security.PrivateFiles;
 import java.io.IOException;
@@ -87,7 +86,7 @@ final class NewCluster {
     }
 
     /// @param backup the data to begin with; null for none
-    void write(@Nullable InitialState backup) throws StartRefused, IOException {
+    void write(@Nullable InitialState backup) throws CommandFailure, IOException {
         if (backup != null) {
             backup.check();
         }
@@ -98,7 +97,7 @@ final class NewCluster {
                 state = fill(configs.get(k).directory(), members.get(k), state);
             }
             folder.write(description);
-        } catch (IOException | StartRefused e) {
+        } catch (IOException | CommandFailure e) {
             clear();
             throw e;
         }
@@ -106,8 +105,8 @@ final class NewCluster {
 
     /// Returns what the next node begins with: a copy, which is faster than a second restore.
     private @Nullable InitialState fill(Path directory, Member self, @Nullable InitialState backup)
-            throws StartRefused, IOException {
-        var who = new BootstrapOptions(description.group(), self.id(), members);
+            throws CommandFailure, IOException {
+        var who = new Bootstrap(self.id(), description.group(), members);
         PrivateFiles.createFolder(directory);
         if (primary != null) {
             primary.write(starter, directory, self.id(), members);

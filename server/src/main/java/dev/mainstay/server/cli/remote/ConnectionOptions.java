@@ -6,6 +6,7 @@ import dev.mainstay.server.cli.terminal.CommandFailure;
 import dev.mainstay.server.cli.terminal.Terminal;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.ConfigLoader;
+import dev.mainstay.server.config.MemberAddresses;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.security.CertificateAuthority;
 import dev.mainstay.server.security.OperatorKey;
@@ -160,7 +161,7 @@ public final class ConnectionOptions {
 
     private void useCertificateOf(NodeConfig.Security security) {
         if (security.areMembersEncrypted()) {
-            authority = security.memberCa() == null ? security.clientCa() : security.memberCa();
+            authority = security.memberAuthority();
             certificate = security.certificate();
             key = security.key();
         }
@@ -173,11 +174,7 @@ public final class ConnectionOptions {
         }
         try {
             if (certificate != null && key != null) {
-                var tls = Tls.open(new Tls.Pems(certificate, key, authority));
-                return TlsChannelCredentials.newBuilder()
-                        .keyManager(tls.keys())
-                        .trustManager(tls.trust())
-                        .build();
+                return Tls.open(new Tls.Pems(certificate, key, authority)).channelCredentials();
             }
             if (authority != null) {
                 return TlsChannelCredentials.newBuilder()

@@ -11,15 +11,14 @@ import dev.mainstay.client.proto.MemberStatus;
 import dev.mainstay.client.proto.MembersRequest;
 import dev.mainstay.client.proto.MembersResponse;
 import dev.mainstay.client.proto.NewMember;
+import dev.mainstay.consensus.CannotStartException;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.server.admin.TextCalls;
 import dev.mainstay.server.backup.BackupService;
 import dev.mainstay.server.cli.terminal.CommandFailure;
 import dev.mainstay.server.follow.Probe;
-import dev.mainstay.server.peer.PeerGrpc;
-import dev.mainstay.server.peer.ReportRequest;
-import dev.mainstay.server.peer.ReportResponse;
+import dev.mainstay.server.peer.NeighbourCheck;
 import dev.mainstay.support.Deadline;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
@@ -80,7 +79,7 @@ public final class RemoteAdmin implements AutoCloseable {
     }
 
     public RemoteAdmin(String endpoint, ConnectionOptions access) throws CommandFailure {
-        this.endpoint = MemberAddresses.endpoint(endpoint);
+        this.endpoint = endpoint(endpoint);
         this.access = access;
         var credentials = access.credentials(endpoint.startsWith("https://"));
         this.connection = Grpc.newChannelBuilder(this.endpoint, credentials).build();
@@ -91,6 +90,16 @@ public final class RemoteAdmin implements AutoCloseable {
             connection.shutdownNow();
             throw e;
         }
+    }
+
+    /// Returns the `host:port` of an endpoint, which etcd's users may write as a URL.
+    public static String endpoint(String text) throws CommandFailure {
+        var address = text.replaceFirst("^https?://", "").replaceFirst("/$", "");
+        if (!address.matches("[^/\\s]+:[0-9]{1,5}")
+                || Integer.parseInt(address.substring(address.lastIndexOf(':') + 1)) > 65_535) {
+            throw new CommandFailure("not host:port: " + text);
+        }
+        return address;
     }
 
     public MembersResponse members() throws CommandFailure {
@@ -321,32 +330,25 @@ public final class RemoteAdmin implements AutoCloseable {
                 throw new CommandFailure(endpoint + ": " + e.getMessage());
             }
             if (cause.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
-                throw NeighbourCheck.refusal(endpoint);
+                throw new CommandFailure(NeighbourCheck.refusal(endpoint));
             }
             throw failure(cause);
-        }
-    }
-
-    ReportResponse report(long group) throws CommandFailure {
-        try {
-            return PeerGrpc.newBlockingStub(channel)
-                    .withDeadlineAfter(2 * ANSWER_SECONDS_MAX, TimeUnit.SECONDS)
-                    .report(ReportRequest.newBuilder().setGroup(group).build());
-        } catch (StatusRuntimeException e) {
-            throw failure(e);
         }
     }
 
     /// Fails if a new node of this build cannot run beside the node's cluster.
     public void requireSupported() throws CommandFailure {
         var probe = probe(0);
-        if (!NeighbourCheck.isUpgraded(report(probe.cluster()))) {
-            var addresses = new TreeSet<>(Set.of(endpoint));
-            probe.state()
-                    .primary()
-                    .members()
-                    .forEach(member -> addresses.add(member.grpcAddress()));
-            NeighbourCheck.require(access, probe.cluster(), addresses);
+        var addresses = new TreeSet<>(Set.of(endpoint));
+        probe.state().primary().members().forEach(member -> addresses.add(member.grpcAddress()));
+        try {
+            if (!NeighbourCheck.isUpgraded(NeighbourCheck.report(channel, probe.cluster()))) {
+                NeighbourCheck.require(access.credentials(false), probe.cluster(), addresses);
+            }
+        } catch (StatusRuntimeException e) {
+            throw failure(e);
+        } catch (CannotStartException e) {
+            throw new CommandFailure(String.valueOf(e.getMessage()));
         }
     }
 

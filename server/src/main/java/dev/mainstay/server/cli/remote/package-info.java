@@ -1,5 +1,5 @@
 /// How commands talk to a running node: [RemoteAdmin] over gRPC, with [ConnectionOptions] and
-/// [ConnectionErrors]; [NodeReport] over HTTP. [MemberAddresses] says where a node listens.
+/// [ConnectionErrors]; [NodeReport] over HTTP.
 @NullMarked
 package dev.mainstay.server.cli.remote;
 

@@ -1,5 +1,6 @@
 package dev.mainstay.server.cli.start;
 
+import dev.mainstay.consensus.Bootstrap;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.server.cli.remote.RemoteAdmin;
 import dev.mainstay.server.cli.terminal.CommandFailure;
@@ -23,8 +24,7 @@ public final class JoinFiles {
             throws CommandFailure, IOException {
         var probe = remote.probe(self.number());
         FollowFile.write(config.directory(), following(probe));
-        starter.writeBootstrap(
-                config.directory(), new BootstrapOptions(remote.group(), self, List.of()));
+        starter.writeBootstrap(config.directory(), new Bootstrap(self, remote.group(), List.of()));
     }
 
     private static @Nullable Following following(Probe member) {

@@ -2,7 +2,7 @@ package dev.mainstay.server.cli.start;
 
 import dev.mainstay.server.admin.JoinService;
 import dev.mainstay.server.cli.remote.ConnectionErrors;
-import dev.mainstay.server.cli.remote.MemberAddresses;
+import dev.mainstay.server.cli.remote.RemoteAdmin;
 import dev.mainstay.server.cli.terminal.CommandFailure;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.security.CertificateAuthority;
@@ -47,7 +47,7 @@ public final class OwnCertificates {
                 return;
             }
         }
-        var address = MemberAddresses.endpoint(endpoint);
+        var address = RemoteAdmin.endpoint(endpoint);
         var known = JoinToken.parse(token);
         var credentials =
                 TlsChannelCredentials.newBuilder()

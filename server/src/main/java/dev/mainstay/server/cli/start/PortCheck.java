@@ -1,8 +1,8 @@
 package dev.mainstay.server.cli.start;
 
-import dev.mainstay.server.cli.remote.MemberAddresses;
 import dev.mainstay.server.cli.terminal.CommandFailure;
 import dev.mainstay.server.config.BadConfig;
+import dev.mainstay.server.config.MemberAddresses;
 import dev.mainstay.server.config.NodeConfig;
 import java.io.IOException;
 import java.net.InetSocketAddress;

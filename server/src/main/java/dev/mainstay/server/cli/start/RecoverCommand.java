@@ -1,12 +1,14 @@
 package dev.mainstay.server.cli.start;
 
+import dev.mainstay.consensus.Bootstrap;
 import dev.mainstay.server.backup.BackupHeader;
-import dev.mainstay.server.cli.remote.MemberAddresses;
 import dev.mainstay.server.cli.terminal.CommandFailure;
 import dev.mainstay.server.cli.terminal.Terminal;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.ConfigLoader;
+import dev.mainstay.server.config.MemberAddresses;
 import dev.mainstay.server.config.NodeConfig;
+import dev.mainstay.server.restore.MajorityRecovery.Survivor;
 import dev.mainstay.server.security.CertificateAuthority;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -51,7 +53,7 @@ public final class RecoverCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws CommandFailure, BadConfig, StartRefused, IOException {
+    public Integer call() throws CommandFailure, BadConfig, IOException {
         var config = ConfigLoader.load(file);
         if (config.group() != 0) {
             throw new CommandFailure(
@@ -77,13 +79,13 @@ public final class RecoverCommand implements Callable<Integer> {
             long group,
             IntentOptions intent,
             boolean isAgreed)
-            throws CommandFailure, StartRefused, IOException {
+            throws CommandFailure, IOException {
         var self = MemberAddresses.newMember(config);
         try (var _ = DirectoryLock.take(config.directory())) {
             boolean isDone =
                     starter.recover(
                             config.directory(),
-                            new BootstrapOptions(group, self.id(), List.of(self)),
+                            new Bootstrap(self.id(), group, List.of(self)),
                             intent.ofRecovery(config.archive(), self.grpcAddress()),
                             survivor -> {
                                 explain(config.name(), survivor);
@@ -104,7 +106,7 @@ public final class RecoverCommand implements Callable<Integer> {
         }
     }
 
-    private static void explain(String name, NodeStarter.Survivor last) {
+    private static void explain(String name, Survivor last) {
         Terminal.print(
                 "The log of %s ends at index %d of term %d; its last change is of %s."
                         .formatted(

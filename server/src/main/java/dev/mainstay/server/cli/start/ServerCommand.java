@@ -1,14 +1,15 @@
 package dev.mainstay.server.cli.start;
 
+import dev.mainstay.consensus.Bootstrap;
 import dev.mainstay.consensus.Identity;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.server.cli.remote.ConnectionOptions;
-import dev.mainstay.server.cli.remote.MemberAddresses;
 import dev.mainstay.server.cli.remote.RemoteAdmin;
 import dev.mainstay.server.cli.terminal.CommandFailure;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.ConfigLoader;
+import dev.mainstay.server.config.MemberAddresses;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.discovery.Discovery;
 import dev.mainstay.server.follow.ArchiveSource;
@@ -221,7 +222,7 @@ public final class ServerCommand implements Callable<Integer> {
         var self = MemberAddresses.newMember(config);
         starter.writeBootstrap(
                 config.directory(),
-                new BootstrapOptions(MemberAddresses.newNumber(), self.id(), List.of(self)));
+                new Bootstrap(self.id(), MemberAddresses.newNumber(), List.of(self)));
     }
 
     /// Starts the node, and only then adds it: the others count on a member's log from the moment
@@ -313,7 +314,7 @@ public final class ServerCommand implements Callable<Integer> {
     private MemberId start(NodeConfig config) throws InterruptedException {
         try {
             return starter.start(config);
-        } catch (StartRefused | IOException e) {
+        } catch (CommandFailure | IOException e) {
             Journal.fatal(START_FAILED, String.valueOf(e.getMessage()), null);
             throw new AssertionError(e);
         } catch (RuntimeException e) {

@@ -1,10 +1,10 @@
 package dev.mainstay.server.cli.start;
 
+import dev.mainstay.consensus.Bootstrap;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.Membership;
 import dev.mainstay.server.cli.remote.ConnectionOptions;
-import dev.mainstay.server.cli.remote.MemberAddresses;
 import dev.mainstay.server.cli.remote.RemoteAdmin;
 import dev.mainstay.server.cli.terminal.CommandFailure;
 import dev.mainstay.server.config.NodeConfig;
@@ -76,7 +76,7 @@ public record StandbySource(long cluster, List<String> sources) {
     public static List<String> addresses(String option) throws CommandFailure {
         var addresses = new ArrayList<String>();
         for (var endpoint : option.split(",", -1)) {
-            addresses.add(MemberAddresses.endpoint(endpoint));
+            addresses.add(RemoteAdmin.endpoint(endpoint));
         }
         return addresses;
     }
@@ -99,6 +99,6 @@ public record StandbySource(long cluster, List<String> sources) {
     public void write(NodeStarter starter, Path directory, MemberId self, List<Member> site)
             throws IOException {
         FollowFile.write(directory, Following.standby(sources, new Membership(site, List.of())));
-        starter.writeBootstrap(directory, new BootstrapOptions(cluster, self, List.of()));
+        starter.writeBootstrap(directory, new Bootstrap(self, cluster, List.of()));
     }
 }

@@ -1,7 +1,6 @@
 /// The start of one node, with what precedes its first start. Start at [ServerCommand].
 ///
-/// - The node's code, as commands see it: [NodeStarter], [BootstrapOptions], [StartRefused],
-///   [NoNodes].
+/// - The node's code, as commands see it: [NodeStarter].
 /// - Every start: [DirectoryLock], [PortCheck], [OwnCertificates]; [SettingsCommand] lists the
 ///   settings. For the container image, [ReadTextCommand] reads a secret, and
 ///   [CheckParametersCommand] judges `postgres -c`.

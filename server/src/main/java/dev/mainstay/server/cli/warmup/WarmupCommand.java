@@ -1,14 +1,13 @@
 package dev.mainstay.server.cli.warmup;
 
-import dev.mainstay.server.cli.remote.MemberAddresses;
+import dev.mainstay.consensus.Bootstrap;
 import dev.mainstay.server.cli.remote.NodeReport;
-import dev.mainstay.server.cli.start.BootstrapOptions;
 import dev.mainstay.server.cli.start.NodeStarter;
 import dev.mainstay.server.cli.start.OwnCertificates;
-import dev.mainstay.server.cli.start.StartRefused;
 import dev.mainstay.server.cli.terminal.CommandFailure;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.ConfigLoader;
+import dev.mainstay.server.config.MemberAddresses;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.security.CertificateAuthority;
 import dev.mainstay.server.telemetry.Journal;
@@ -46,8 +45,7 @@ public final class WarmupCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call()
-            throws CommandFailure, BadConfig, StartRefused, IOException, InterruptedException {
+    public Integer call() throws CommandFailure, BadConfig, IOException, InterruptedException {
         Journal.open();
         Files.createDirectories(folder);
         var rules =
@@ -108,14 +106,13 @@ public final class WarmupCommand implements Callable<Integer> {
     }
 
     private void start(List<NodeConfig> configs)
-            throws StartRefused, IOException, InterruptedException {
+            throws CommandFailure, IOException, InterruptedException {
         var members = configs.stream().map(MemberAddresses::newMember).toList();
         long group = MemberAddresses.newNumber();
         for (int node = 0; node < NODES; node++) {
             var config = configs.get(node);
             starter.writeBootstrap(
-                    config.directory(),
-                    new BootstrapOptions(group, members.get(node).id(), members));
+                    config.directory(), new Bootstrap(members.get(node).id(), group, members));
             starter.start(config);
         }
     }

@@ -1,12 +1,10 @@
-package dev.mainstay.server.cli.remote;
+package dev.mainstay.server.config;
 
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
-import dev.mainstay.server.cli.terminal.CommandFailure;
-import dev.mainstay.server.config.NodeConfig;
 import java.security.SecureRandom;
 
-/// Creates members from configurations, generates their unique numbers, and parses addresses.
+/// Creates members from configurations, generates their unique numbers, and writes addresses.
 public final class MemberAddresses {
 
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -41,15 +39,5 @@ public final class MemberAddresses {
         return address.startsWith("127.")
                 || address.startsWith("localhost:")
                 || address.startsWith("[::1]:");
-    }
-
-    /// Returns the `host:port` of an endpoint, which etcd's users may write as a URL.
-    public static String endpoint(String text) throws CommandFailure {
-        var address = text.replaceFirst("^https?://", "").replaceFirst("/$", "");
-        if (!address.matches("[^/\\s]+:[0-9]{1,5}")
-                || Integer.parseInt(address.substring(address.lastIndexOf(':') + 1)) > 65_535) {
-            throw new CommandFailure("not host:port: " + text);
-        }
-        return address;
     }
 }
