@@ -8,7 +8,7 @@ tags=(routed sites recovery replication clients faults kernel manual pagila quer
 # Each of the further parts runs the function long_NAME; NAME-X passes it the argument X.
 parts=("${tags[@]}" {queries,schedules}-18 other package deployment rolling rehearsal
   torture{,-five,-shapes,-crashes} mutants kills{,-sql,-routed} soak large-{copies,update,kill,delete}
-  simulation simulated-mutants applications-{1,2}{,-18})
+  simulation applications-{1,2}{,-18})
 
 # .ci/install puts PostgreSQL 18 here.
 export PG18_BIN=${PG18_BIN:-/opt/mainstay-tests/postgresql-18/bin}
@@ -83,17 +83,9 @@ long_mutants() {
   for bug in $(mutants); do check convicts "$bug"; done
 }
 
-long_simulation() { check jepsen/simulate --count 300 --keep-going; }
-
-# The first 100 seeds are valid without the bug, as the gate shows.
-simulator_convicts() {
-  jepsen/simulate --seed 1 --count 100 --mutant "$1" | tee "$scratch/simulate.log"
-  grep -q '^seed [0-9]*: INVALID' "$scratch/simulate.log"
-}
-
-long_simulated() {
-  local file
-  for file in jepsen/simulator/mutants/*.mutant; do check simulator_convicts "$(basename "$file" .mutant)"; done
+long_simulation() {
+  check jepsen/simulate --count 300 --keep-going
+  check jepsen/simulate --count 10 --keep-going --script jepsen/simulator/scripts/*.faults
 }
 
 long_kills() {

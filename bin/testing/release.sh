@@ -48,11 +48,17 @@ release_short() {
 
 release_simulation() {
   check simulates_alike 1 61 100
-  # Searches have found these: faults that hit one leader after another, lost packets, a slow network,
-  # a checkpoint on a slow disk, a leader that applies slowly, switchovers to members that turn slow,
-  # queues of large transactions and of appends, and the fetch of a checkpoint after a partition.
-  local seed
-  for seed in 10124 30395 42229 43028 44096 47011 47147 47385 47437 47649 47946 48245; do check jepsen/simulate --seed $seed; done
+  check jepsen/simulate --seed 1 --count 3 --keep-going --script jepsen/simulator/scripts/*.faults
+  # A planted bug's script proves something only if it is valid without the bug.
+  check jepsen/simulate --seed 1 --keep-going --script jepsen/simulator/mutants/*.faults
+  local bug
+  for bug in jepsen/simulator/mutants/*.mutant; do check simulator_convicts "$(basename "$bug" .mutant)"; done
+}
+
+# The run ends at the first seed that finds the bug, which is nearly always one of the first three.
+simulator_convicts() {
+  jepsen/simulate --seed 1 --count 20 --mutant "$1" --script "jepsen/simulator/mutants/$1.faults" | tee "$scratch/simulate.log"
+  grep -q '^seed [^ ]*: INVALID' "$scratch/simulate.log"
 }
 
 release_torture() {

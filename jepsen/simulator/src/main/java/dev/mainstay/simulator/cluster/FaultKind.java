@@ -1,5 +1,7 @@
 package dev.mainstay.simulator.cluster;
 
+import java.util.List;
+
 /// The faults of a simulation. Their labels are those of `torture`, which the checkers understand.
 public enum FaultKind {
     /// What is left of a fault that the search for the fewest faults has taken out.
@@ -35,6 +37,17 @@ public enum FaultKind {
     FaultKind(String label, int weight) {
         this.label = label;
         this.weight = weight;
+    }
+
+    /// Throws `IllegalArgumentException` for an unknown label.
+    public static FaultKind labelled(String label) {
+        for (var kind : values()) {
+            if (kind.label.equals(label)) {
+                return kind;
+            }
+        }
+        throw new IllegalArgumentException(
+                "no fault %s; there are %s".formatted(label, List.of(values())));
     }
 
     /// Returns how often the fault is chosen, in relation to the others.

@@ -3,6 +3,9 @@ package dev.mainstay.simulator.cluster;
 import dev.mainstay.jepsen.cluster.arena.Operator;
 import dev.mainstay.jepsen.history.Recorder;
 import dev.mainstay.jepsen.nemesis.ReadLeaseChanges;
+import dev.mainstay.simulator.cluster.PlannedFault.Role;
+import dev.mainstay.simulator.cluster.PlannedFault.SameAs;
+import dev.mainstay.simulator.cluster.PlannedFault.Target;
 import dev.mainstay.simulator.machine.Disk;
 import dev.mainstay.simulator.machine.Network.Fate;
 import dev.mainstay.simulator.machine.Network.Packet;
@@ -35,19 +38,65 @@ public final class Injection {
     private final SimulatedNode target;
     private final List<SimulatedNode> targets;
     private final Deadline end;
+    private final Target role;
+    private long byMillis;
     private String detail = "";
 
     private interface Step {
         void run() throws InterruptedException;
     }
 
-    private Injection(SimulatedCluster cluster, PlannedFault fault) {
+    private Injection(SimulatedCluster cluster, PlannedFault fault, List<Injection> earlier) {
         this.cluster = cluster;
         this.fault = fault;
         random = new SplittableRandom(fault.seed());
-        target = fault.hitsLeader() ? cluster.leader() : anyNode();
+        target =
+                switch (fault.target()) {
+                    case Role.LEADER -> cluster.leader();
+                    case Role.FOLLOWER -> follower(earlier);
+                    case Role.ANY -> anyNode();
+                    case SameAs(int number) -> earlier.get(number - 1).target;
+                };
+        role = roleOfTarget(earlier);
         targets = fault.kind().hitsAll() ? cluster.nodes() : List.of(target);
         end = Deadline.in(Duration.ofMillis(fault.millis()));
+    }
+
+    private SimulatedNode follower(List<Injection> earlier) {
+        var followers = new ArrayList<>(cluster.nodes());
+        followers.remove(cluster.leader());
+        var spared = new ArrayList<>(followers);
+        spared.removeIf(node -> earlier.stream().anyMatch(other -> other.hasAimedAt(node)));
+        var candidates = spared.isEmpty() ? followers : spared;
+        return candidates.get(random.nextInt(candidates.size()));
+    }
+
+    private boolean hasAimedAt(SimulatedNode node) {
+        return fault.kind() != FaultKind.NONE && targets.equals(List.of(node));
+    }
+
+    private Target roleOfTarget(List<Injection> earlier) {
+        if (target.equals(cluster.leader())) {
+            return Role.LEADER;
+        }
+        for (int number = earlier.size(); number > 0; number--) {
+            if (earlier.get(number - 1).hasAimedAt(target)) {
+                return new SameAs(number);
+            }
+        }
+        return Role.FOLLOWER;
+    }
+
+    /// Returns the fault with the target's role and the strength that it has had.
+    PlannedFault asCarriedOut() {
+        return new PlannedFault(
+                fault.kind(),
+                role,
+                fault.overlaps(),
+                fault.delayMillis(),
+                fault.millis(),
+                byMillis,
+                fault.seed());
     }
 
     /// Carries out the faults, and returns when all are healed.
@@ -67,9 +116,9 @@ public final class Injection {
             Thread.sleep(Math.max(0, fault.delayMillis() - NOTICE_MILLIS));
             announce.run();
             Thread.sleep(Math.min(fault.delayMillis(), NOTICE_MILLIS));
-            var task =
-                    new FutureTask<>(
-                            () -> new Injection(cluster, fault).record(recorder, announce));
+            var injection = new Injection(cluster, fault, Trace.current().injections);
+            Trace.current().injections.add(injection);
+            var task = new FutureTask<>(() -> injection.record(recorder, announce));
             Thread.ofPlatform().name(fault.kind().toString()).start(task);
             started.add(task);
         }
@@ -139,15 +188,12 @@ public final class Injection {
         return cluster.nodes().get(random.nextInt(cluster.nodes().size()));
     }
 
-    /// Returns a time of any order of magnitude, more often of a high one.
+    /// Returns the planned strength, or a time of any order of magnitude, more often of a high one.
     private long chooseMillis(int least, int most) {
-        long millis =
-                (long)
-                        (least
-                                * StrictMath.pow(
-                                        (double) most / least, Math.sqrt(random.nextDouble())));
-        detail = ", by %d ms".formatted(millis);
-        return millis;
+        double factor = StrictMath.pow((double) most / least, Math.sqrt(random.nextDouble()));
+        byMillis = fault.byMillis() > 0 ? fault.byMillis() : (long) (least * factor);
+        detail = ", by %d ms".formatted(byMillis);
+        return byMillis;
     }
 
     private void hold() throws InterruptedException {

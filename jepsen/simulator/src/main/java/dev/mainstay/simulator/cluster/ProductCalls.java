@@ -3,6 +3,7 @@ package dev.mainstay.simulator.cluster;
 import com.google.common.base.Throwables;
 import dev.mainstay.simulator.machine.Replaces;
 import dev.mainstay.simulator.machine.Replaces.Scope;
+import dev.mainstay.simulator.machine.Scheduler;
 import dev.mainstay.simulator.machine.Statics;
 import dev.mainstay.statemachine.storage.ByteStore;
 import dev.mainstay.statemachine.storage.RocksSettings;
@@ -78,7 +79,7 @@ public final class ProductCalls {
 
     @Replaces(value = "java.lang.management.ThreadMXBean", scope = Scope.APPLICATION_CALLS)
     public static long getCurrentThreadCpuTime(java.lang.management.ThreadMXBean threads) {
-        return 0;
+        return Scheduler.isSimulating() ? Scheduler.threadNanos() : 0;
     }
 
     @Replaces(value = THREAD_BEAN, scope = Scope.APPLICATION_CALLS)

@@ -46,6 +46,10 @@ public record SimulatedCluster(Network network, List<SimulatedNode> nodes) {
         return new SimulatedCluster(scheduler.network(), List.copyOf(nodes));
     }
 
+    public void setStepTime(Duration time) {
+        nodes.forEach(node -> node.host.setStepTime(time));
+    }
+
     /// Starts the nodes as a new cluster, as `mainstay cluster start` does.
     public void found() throws BadConfig, IOException, InterruptedException {
         var members = new ArrayList<Member>();

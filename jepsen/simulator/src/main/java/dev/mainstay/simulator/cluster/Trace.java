@@ -32,11 +32,16 @@ public final class Trace {
 
     private static @Nullable Trace current;
 
+    /// The faults that have begun, in the order of the plan.
+    final List<Injection> injections = new ArrayList<>();
+
     private final Scheduler scheduler;
     private final List<String> lines = new ArrayList<>();
     private final List<Finding> findings = new ArrayList<>();
     private final Map<String, RatisNoise> filters = new HashMap<>();
     private final List<Host> leaders = new ArrayList<>();
+
+    private long longestWaitMillis;
 
     /// @param kind the same for findings that probably have one cause
     public record Finding(String kind, String text) {}
@@ -131,12 +136,27 @@ public final class Trace {
         fail(kind, Throwables.getStackTraceAsString(cause));
     }
 
+    public void noteWait(long millis) {
+        longestWaitMillis = Math.max(longestWaitMillis, millis);
+    }
+
+    /// Returns the longest wait that a checker has judged, which shows how near a valid run was to
+    /// the limit.
+    public long longestWaitMillis() {
+        return longestWaitMillis;
+    }
+
     public List<String> lines() {
         return lines;
     }
 
     public List<Finding> findings() {
         return findings;
+    }
+
+    /// Returns the faults that have begun, with the targets' roles and the strengths that they had.
+    public List<PlannedFault> faults() {
+        return injections.stream().map(Injection::asCarriedOut).toList();
     }
 
     /// Returns the winner of each election so far.

@@ -29,6 +29,9 @@ public final class TwoSites implements Scenario {
 
     public static final String NAME = "sites";
 
+    /// Three hosts for each site, and one for the restore.
+    public static final int HOSTS = 7;
+
     /// The leader reads the archive's claims every two seconds, by a clock that may be slow.
     private static final Duration FENCED_WITHIN = Duration.ofSeconds(5);
 
@@ -39,7 +42,6 @@ public final class TwoSites implements Scenario {
     private SimulatedCluster primary;
     private SimulatedCluster standby;
 
-    /// @param hosts three for each site, and one for the restore
     public TwoSites(SimulatedCluster hosts, List<PlannedFault> faults, Path archive) {
         this.faults = faults;
         this.archive = archive;

@@ -9,10 +9,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/// A simulated machine: an address, two clocks, a disk, and the processes that run on it.
+/// A simulated machine: an address, two clocks, two cores, a disk, and the processes that run on
+/// it.
 public final class Host {
 
     private static final long BOOT_NANOS = TimeUnit.HOURS.toNanos(1);
+
+    /// As many as `jvm.options` shows to the product.
+    private static final int CORES = 2;
 
     /// The wall time at which every simulation begins.
     static final Instant START = Instant.parse("2030-01-01T00:00:00Z");
@@ -24,6 +28,11 @@ public final class Host {
     private final String name;
     private final InetAddress address;
     private final int clockPercent;
+
+    /// The true time until which each core is taken.
+    private final long[] coresTakenUntil = new long[CORES];
+
+    long stepNanos;
     private Duration wallOffset = Duration.ZERO;
     private int lastPort = 32_768;
     boolean isOn = true;
@@ -64,6 +73,21 @@ public final class Host {
 
     public void setWallOffset(Duration offset) {
         wallOffset = offset;
+    }
+
+    /// Sets how long each step of a thread takes a core. Until then, computing takes no time.
+    public void setStepTime(Duration time) {
+        stepNanos = time.toNanos();
+    }
+
+    /// Queues one step for the core that is free first. Returns the time until the step has ended.
+    long queueStep() {
+        int first = 0;
+        for (int core = 1; core < CORES; core++) {
+            first = coresTakenUntil[core] < coresTakenUntil[first] ? core : first;
+        }
+        coresTakenUntil[first] = Math.max(scheduler.now(), coresTakenUntil[first]) + stepNanos;
+        return coresTakenUntil[first] - scheduler.now();
     }
 
     long nanoTime() {

@@ -10,9 +10,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs all threads of one simulation on the calling thread, one step at a time, in simulated time.
 ///
-/// A step lasts until its thread blocks or is preempted, and takes no time. A thread that wakes
-/// runs after a short random delay, so the seed decides the order of threads. The JVM calls this
-/// class while it starts, so it must have no static initializer.
+/// A step lasts until its thread blocks or is preempted. A thread that wakes first waits for a core
+/// of its host and pays for the step there, and then the step happens in one instant. A short
+/// random delay is added, so the seed decides the order of threads. The JVM calls this class while
+/// it starts, so it must have no static initializer.
 public final class Scheduler {
 
     /// A step that reads the clock this often is waiting for it, so each further read takes time.
@@ -80,6 +81,11 @@ public final class Scheduler {
         }
     }
 
+    /// Returns the processor time of the calling thread's steps.
+    public static long threadNanos() {
+        return SimulatedThread.current().computedNanos;
+    }
+
     public Network network() {
         return network;
     }
@@ -116,7 +122,8 @@ public final class Scheduler {
     /// processor.
     void submit(SimulatedThread thread, Runnable continuation) {
         long most = random.nextInt(100) == 0 ? 30 * wakeNanosMax : wakeNanosMax;
-        after(1 + random.nextLong(most), () -> step(thread, continuation));
+        long computing = thread.process.host().queueStep();
+        after(computing + 1 + random.nextLong(most), () -> step(thread, continuation));
     }
 
     private void step(SimulatedThread thread, Runnable continuation) {
@@ -125,6 +132,7 @@ public final class Scheduler {
             process.deferred.add(() -> submit(thread, continuation));
         } else if (process.isAlive()) {
             steps++;
+            thread.computedNanos += process.host().stepNanos;
             digest = (digest * 31 + now) * 31 + thread.number;
             clockReads = 0;
             draws = 0;

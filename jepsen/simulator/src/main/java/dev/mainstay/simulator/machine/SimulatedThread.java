@@ -26,6 +26,7 @@ final class SimulatedThread {
     /// The virtual thread's only way back to this object, which [#abandon] cuts.
     private final AtomicReference<Executor> executor = new AtomicReference<>(this::submit);
 
+    long computedNanos;
     private boolean isSuspended;
     private @Nullable Runnable held;
 

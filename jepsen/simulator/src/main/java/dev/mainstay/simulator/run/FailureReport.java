@@ -43,8 +43,10 @@ final class FailureReport {
         return best;
     }
 
+    /// @param name of the run's files
     /// @param options what a replay needs beside the seed and the faults
-    static void print(Result result, String options, PrintWriter out) throws IOException {
+    static void print(Result result, String name, String options, PrintWriter out)
+            throws IOException {
         var shown = new HashSet<String>();
         for (var finding : result.trace().findings()) {
             if (shown.add(finding.kind())) {
@@ -73,14 +75,20 @@ final class FailureReport {
         out.println(
                 "  again: jepsen/simulate --seed %d --faults %s%s"
                         .formatted(result.plan().seed(), numbers, options));
-        out.println("  trace: " + writeTrace(result));
+        out.println("  trace: " + writeTrace(result, name));
+        var script = FaultScript.write(result.plan(), result.trace().faults());
+        out.println("  script: " + write(name + ".faults", script));
     }
 
-    static Path writeTrace(Result result) throws IOException {
-        var folder = Files.createDirectories(Path.of(System.getProperty("mainstay.traces")));
+    static Path writeTrace(Result result, String name) throws IOException {
         var lines = new ArrayList<>(List.of(result.plan().toString()));
         lines.addAll(result.trace().lines());
         lines.add(result.threads());
-        return Files.write(folder.resolve(result.plan().seed() + ".txt"), lines);
+        return write(name + ".txt", lines);
+    }
+
+    private static Path write(String file, List<String> lines) throws IOException {
+        var folder = Files.createDirectories(Path.of(System.getProperty("mainstay.traces")));
+        return Files.write(folder.resolve(file), lines);
     }
 }

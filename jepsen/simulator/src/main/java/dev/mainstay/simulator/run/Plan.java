@@ -3,6 +3,7 @@ package dev.mainstay.simulator.run;
 import dev.mainstay.jepsen.workload.Workloads;
 import dev.mainstay.simulator.cluster.FaultKind;
 import dev.mainstay.simulator.cluster.PlannedFault;
+import dev.mainstay.simulator.cluster.PlannedFault.Role;
 import dev.mainstay.simulator.cluster.TwoSites;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ import java.util.stream.Stream;
 /// @param clockPercents the rate of each node's monotonic clock
 /// @param tinyPercent the chance of each threshold to be tiny
 /// @param calmPercent see [PacedWorker]
+/// @param stepTime how long each step of a node's thread takes one of the node's cores
 record Plan(
         long seed,
         List<Integer> clockPercents,
@@ -33,7 +35,8 @@ record Plan(
         Duration wakeDelay,
         List<String> workloads,
         int calmPercent,
-        List<PlannedFault> faults) {
+        List<PlannedFault> faults,
+        Duration stepTime) {
 
     /// The planned time of the faults.
     static final Duration LENGTH = Duration.ofSeconds(20);
@@ -52,7 +55,7 @@ record Plan(
         boolean hasSites = seed % 10 == 0;
         return new Plan(
                 seed,
-                IntStream.range(0, hasSites ? 7 : pick(random, 3, 3, 3, 5))
+                IntStream.range(0, hasSites ? TwoSites.HOSTS : pick(random, 3, 3, 3, 5))
                         .mapToObj(_ -> pick(random, 100, slowest))
                         .toList(),
                 settings(random.split()),
@@ -62,7 +65,8 @@ record Plan(
                 Duration.ofNanos(pick(random, 20_000, 200_000, 1_000_000)),
                 hasSites ? List.of(TwoSites.NAME) : workloads(random.split(), seed % 10 == 7),
                 pick(random, 10, 20, 40),
-                hasSites ? siteFaults(random.split()) : faults(random.split()));
+                hasSites ? siteFaults(random.split()) : faults(random.split()),
+                Duration.ofNanos(pick(random, 2_000, 10_000, 50_000)));
     }
 
     @SafeVarargs
@@ -86,7 +90,6 @@ record Plan(
     private static List<String> workloads(RandomGenerator random, boolean hasOwnClients) {
         var names = new ArrayList<>(Workloads.defaults());
         names.removeAll(List.of(Workloads.ARCHIVE, "progress"));
-        // A further name would change the plan of every recorded seed.
         names.removeAll(OWN_CLIENTS);
         names.add("sql-large");
         // Each seed has one or two of the workloads for the protocols that keep state in memory.
@@ -139,10 +142,11 @@ record Plan(
             faults.add(
                     new PlannedFault(
                             kind,
-                            random.nextInt(4) < (isBrisk ? 3 : 1),
+                            random.nextInt(4) < (isBrisk ? 3 : 1) ? Role.LEADER : Role.ANY,
                             overlaps,
                             delay,
                             random.nextInt(millis / 2, millis),
+                            0,
                             random.nextLong()));
             begin = (overlaps ? begin : end) + delay;
             end = Math.max(end, begin + faults.getLast().millis());
@@ -174,10 +178,11 @@ record Plan(
                 .map(kind ->
                         new PlannedFault(
                                 kind,
-                                random.nextBoolean(),
+                                random.nextBoolean() ? Role.LEADER : Role.ANY,
                                 false,
                                 random.nextInt(2_000),
                                 random.nextInt(100, 3_000),
+                                0,
                                 random.nextLong()))
                 .toList();
     }
@@ -197,7 +202,8 @@ record Plan(
                 wakeDelay,
                 workloads,
                 calmPercent,
-                fewer);
+                fewer,
+                stepTime);
     }
 
     /// Returns the numbers of the faults that do something.

@@ -47,6 +47,13 @@ public final class SimulateCommand implements Callable<Integer> {
             description = "How many seeds to run (default: 1).")
     private int count = 1;
 
+    @Option(
+            names = "--script",
+            arity = "1..*",
+            paramLabel = "FILE",
+            description = "Run each of these scripts of faults under each seed.")
+    private List<Path> scripts = new ArrayList<>();
+
     @Option(names = "--keep-going", description = "Run all seeds, and shrink no failure.")
     private boolean keepsGoing;
 
@@ -72,11 +79,20 @@ public final class SimulateCommand implements Callable<Integer> {
             description = "Show this help.")
     boolean showsHelp;
 
-    private final List<Long> failed = new ArrayList<>();
-    private int seeds;
+    private final List<String> failed = new ArrayList<>();
+    private int runs;
     private long nanos;
     private long leaderChanges;
     private long digest;
+
+    private record Run(Plan plan, @Nullable Path script) {
+
+        /// Returns the seed, after the name of the script if there is one.
+        String name() {
+            return (script == null ? "" : script.getFileName().toString().replace(".faults", "-"))
+                    + plan.seed();
+        }
+    }
 
     private SimulateCommand(Path mutantClasses) {
         this.mutantClasses = mutantClasses;
@@ -92,17 +108,44 @@ public final class SimulateCommand implements Callable<Integer> {
     public Integer call() throws IOException, ReflectiveOperationException {
         var refusal = count < 1 ? "--count must be at least 1" : plantBug();
         if (!refusal.isEmpty()) {
-            System.err.println("simulate: " + refusal);
-            return 2;
+            return refuse(refusal);
+        }
+        List<Run> planned;
+        try {
+            planned = plannedRuns();
+        } catch (IllegalArgumentException e) {
+            return refuse(String.valueOf(e.getMessage()));
+        } catch (IOException e) {
+            return refuse("cannot read a script: " + e);
         }
         Sockets.install();
         // Only a JVM's first seed could be preempted in this lazy initialization.
         var _ = PeerGrpc.getServiceDescriptor();
-        while (seeds < count && (keepsGoing || failed.isEmpty())) {
-            var plan = Plan.of(seed + seeds++);
-            report(Simulation.run(faults == null ? plan : plan.withOnly(faults)));
+        while (runs < planned.size() && (keepsGoing || failed.isEmpty())) {
+            var run = planned.get(runs++);
+            report(run, Simulation.run(faults == null ? run.plan : run.plan.withOnly(faults)));
         }
         return summarize() ? 0 : 1;
+    }
+
+    private static int refuse(String reason) {
+        System.err.println("simulate: " + reason);
+        return 2;
+    }
+
+    private List<Run> plannedRuns() throws IOException {
+        var callersFolder = Path.of(System.getProperty("mainstay.cwd"));
+        var planned = new ArrayList<Run>();
+        for (int i = 0; i < count; i++) {
+            if (scripts.isEmpty()) {
+                planned.add(new Run(Plan.of(seed + i), null));
+            }
+            for (var script : scripts) {
+                planned.add(
+                        new Run(FaultScript.read(callersFolder.resolve(script), seed + i), script));
+            }
+        }
+        return planned;
     }
 
     /// Returns the reason if the bug cannot be planted. No jar has the class that plants bugs, so
@@ -116,24 +159,26 @@ public final class SimulateCommand implements Callable<Integer> {
                                 .invoke(null, mutant, mutantClasses);
     }
 
-    private void report(Result result) throws IOException {
+    private void report(Run run, Result result) throws IOException {
         var plan = result.plan();
         int changes = Math.max(0, result.trace().leaders().size() - 1);
         nanos += result.nanos();
         leaderChanges += changes;
         digest = digest * 31 + result.trace().digest();
         out.printf(
-                "seed %d: %s %016x, %d nodes, %d faults, %d changes of leader, %d calls of %s%n",
-                plan.seed(),
+                "seed %s: %s %016x, %d nodes, %d faults, %d changes of leader, longest wait %d ms,"
+                        + " %d calls of %s%n",
+                run.name(),
                 result.isValid() ? "valid" : "INVALID",
                 result.trace().digest(),
                 plan.clockPercents().size(),
                 result.history().faults().size(),
                 changes,
+                result.trace().longestWaitMillis(),
                 result.history().ops().size(),
                 String.join(",", plan.workloads()));
         if (!result.isValid()) {
-            failed.add(plan.seed());
+            failed.add(run.name());
             boolean shrinks = !keepsGoing && faults == null && mutant == null;
             if (shrinks) {
                 out.println(
@@ -142,10 +187,12 @@ public final class SimulateCommand implements Callable<Integer> {
             }
             FailureReport.print(
                     shrinks ? FailureReport.shrink(result) : result,
-                    mutant == null ? "" : " --mutant " + mutant,
+                    run.name(),
+                    (mutant == null ? "" : " --mutant " + mutant)
+                            + (run.script == null ? "" : " --script " + run.script),
                     out);
         } else if (writesTraces) {
-            out.println("  trace: " + FailureReport.writeTrace(result));
+            out.println("  trace: " + FailureReport.writeTrace(result, run.name()));
         }
     }
 
@@ -159,14 +206,14 @@ public final class SimulateCommand implements Callable<Integer> {
                         .formatted(SEEDS_FOR_COVERAGE));
         for (var path : new Rules().rarePaths()) {
             out.printf("%8d  %s%n", Statics.reached(path), path);
-            if (seeds >= SEEDS_FOR_COVERAGE && Statics.reached(path) == 0) {
+            if (scripts.isEmpty() && runs >= SEEDS_FOR_COVERAGE && Statics.reached(path) == 0) {
                 problems.add("never reached: " + path);
             }
         }
         out.printf(
                 "%s: %s, %d simulated seconds, %d changes of leader, digest %016x%n",
                 problems.isEmpty() ? "VALID" : "INVALID (" + String.join("; ", problems) + ")",
-                seeds == 1 ? "1 seed" : seeds + " seeds",
+                runs == 1 ? "1 run" : runs + " runs",
                 TimeUnit.NANOSECONDS.toSeconds(nanos),
                 leaderChanges,
                 digest);

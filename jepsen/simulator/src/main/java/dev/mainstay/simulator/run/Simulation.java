@@ -51,6 +51,7 @@ final class Simulation {
         scheduler.network().setLatency(plan.latency());
         trace = Trace.begin(scheduler);
         var hosts = SimulatedCluster.of(scheduler, FOLDER, plan.clockPercents(), plan.settings());
+        hosts.setStepTime(plan.stepTime());
         scenario =
                 plan.workloads().contains(TwoSites.NAME)
                         ? new TwoSites(hosts, plan.faults(), FOLDER.resolve("archive"))

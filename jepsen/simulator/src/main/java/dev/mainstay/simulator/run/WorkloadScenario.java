@@ -129,7 +129,9 @@ final class WorkloadScenario implements Scenario {
         for (var checker : workload.checkers()) {
             // A plan may leave no majority for most of its time, so no share of calls must succeed.
             if (!(checker instanceof Availability)) {
-                for (var anomaly : checker.check(history).anomalies()) {
+                var verdict = checker.check(history);
+                trace.noteWait(verdict.counts().getOrDefault("longest wait in ms", 0L));
+                for (var anomaly : verdict.anomalies()) {
                     trace.fail(
                             anomaly.name() + " in " + workload.name(),
                             anomaly.explanation() + "\nsee the events " + anomaly.events());
