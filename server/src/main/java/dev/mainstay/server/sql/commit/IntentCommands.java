@@ -37,7 +37,9 @@ import org.slf4j.LoggerFactory;
 final class IntentCommands {
     private static final Logger LOG = LoggerFactory.getLogger(IntentCommands.class);
 
-    private static final int FOLD_KEYS = Thresholds.of(2_500, 10);
+    /// An entry counts a fold as so many keys, however few its transaction has. So this is tiny
+    /// whenever any threshold is: small transactions that stage would else commit one to an entry.
+    private static final int FOLD_KEYS = Thresholds.areTiny() ? 10 : 2_500;
 
     /// What a folded key counts for in the pacing.
     private static final long FOLDED_KEY_BYTES = 210;
