@@ -55,8 +55,10 @@ release_simulation() {
   for bug in jepsen/simulator/mutants/*.mutant; do check simulator_convicts "$(basename "$bug" .mutant)"; done
 }
 
-# The run ends at the first seed that finds the bug, which is nearly always one of the first three.
+# The run ends at the first seed that finds the bug, which is nearly always one of the first three. The JVM's
+# second compiler would cost so short a run more than it saves.
 simulator_convicts() {
+  local -x MAINSTAY_JAVA_OPTS=-XX:TieredStopAtLevel=1
   jepsen/simulate --seed 1 --count 20 --mutant "$1" --script "jepsen/simulator/mutants/$1.faults" | tee "$scratch/simulate.log"
   grep -q '^seed [^ ]*: INVALID' "$scratch/simulate.log"
 }
