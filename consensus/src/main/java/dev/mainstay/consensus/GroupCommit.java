@@ -5,6 +5,7 @@ import dev.mainstay.consensus.ProposalFailure.Refused;
 import dev.mainstay.consensus.ProposalFailure.Unknown;
 import dev.mainstay.support.ConvoyFreeLock;
 import dev.mainstay.support.Deadline;
+import dev.mainstay.support.Threads;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -174,7 +175,7 @@ public final class GroupCommit implements AutoCloseable {
     public GroupCommit(String name, Appender appender, EntryClock clock) {
         this.appender = appender;
         this.clock = clock;
-        this.thread = Thread.ofPlatform().name(name).daemon().unstarted(this::run);
+        this.thread = Threads.platform(name).unstarted(this::run);
     }
 
     public void start() {
@@ -243,18 +244,14 @@ public final class GroupCommit implements AutoCloseable {
         }
     }
 
-    private void run() {
-        try {
-            long sentAt = System.nanoTime();
-            while (awaitCommand()) {
-                window.acquire();
-                gather();
-                throttle(sentAt);
-                sentAt = System.nanoTime();
-                send(drain());
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+    private void run() throws InterruptedException {
+        long sentAt = System.nanoTime();
+        while (awaitCommand()) {
+            window.acquire();
+            gather();
+            throttle(sentAt);
+            sentAt = System.nanoTime();
+            send(drain());
         }
     }
 

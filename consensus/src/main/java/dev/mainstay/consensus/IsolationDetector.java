@@ -1,9 +1,9 @@
 package dev.mainstay.consensus;
 
+import dev.mainstay.support.Threads;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -35,9 +35,7 @@ public final class IsolationDetector implements AutoCloseable {
     private final LongSupplier nanoTime;
 
     /// A separate thread, because reading the log's status may block while the disk hangs.
-    private final ScheduledExecutorService timer =
-            Executors.newSingleThreadScheduledExecutor(
-                    Thread.ofPlatform().name("isolation").daemon().factory());
+    private final ScheduledExecutorService timer = Threads.platform("isolation").timer();
 
     /// When each voter last confirmed this leader's term. Written by any thread.
     private final Map<MemberId, Long> answered = new ConcurrentHashMap<>();

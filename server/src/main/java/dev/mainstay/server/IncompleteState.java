@@ -7,6 +7,7 @@ import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Readiness;
 import dev.mainstay.statemachine.Store;
 import dev.mainstay.support.Deadline;
+import dev.mainstay.support.ThreadOwner;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -37,7 +38,7 @@ record IncompleteState(ReplicatedLog log, Supplier<Store> store) {
     Store caughtUp(Gateway gateway, Duration timeout) throws IOException {
         var ready = new CompletableFuture<Readiness>();
         gateway.whenStrict(Deadline.in(timeout), ready::complete);
-        if (!(ready.join() instanceof Readiness.Ready)) {
+        if (!(ThreadOwner.await(ready) instanceof Readiness.Ready)) {
             throw new IOException(
                     "this node cannot catch up with a leader, so it may lack commits. To save what"
                             + " it has, add --local");

@@ -81,7 +81,7 @@ public final class Node implements AutoCloseable {
             new Jobs(
                     System::nanoTime,
                     this::leads,
-                    threads::isStopping,
+                    threads.owner()::isStopping,
                     failure ->
                             Halt.now("a background job met a failing disk: " + failure, failure));
     private final Metrics metrics = new Metrics();
@@ -104,36 +104,40 @@ public final class Node implements AutoCloseable {
             throws IOException, CannotStartException {
         this.config = config;
         this.identity = identity;
-        threads.eventLoop().execute(ThreadPriority::tryRaise);
-        releaseBallast(config);
-        warnOfSignals(config);
-        tls = ConfiguredTls.open(config);
-        authenticators = ConfiguredTls.authenticators(config, tls);
-        certificates = new AuthorityReplication(config, tls);
-        grpc =
-                new GrpcPort(
-                        threads,
-                        identity.group(),
-                        metrics.calls(),
-                        GrpcTls.of(tls, config.security()));
-        core = new NodeReplication(config, identity, threads, grpc, tls, restart);
-        gateway = core.gateway;
-        archiver = new Archiver(gateway, core.log, core.source, core.holds, config);
-        watches =
-                new WatchService(
-                        gateway,
-                        WatchSettings.DEFAULT.withProgressInterval(
-                                config.limits().watchProgressInterval()),
-                        PortUnification::hangUp);
-        sqlDependencies = createSqlDependencies();
-        var access = openGrpc();
-        sql = SqlServer.open(config, identity, gateway, sqlDependencies, access, accounts);
-        // The health checks open last, so that a node that is ready accepts every client.
-        http = HttpPort.open(config, gateway, metrics, new HttpPort.Security(access, httpTls()));
-        http.serve(Console.PATH, new Console(config, sql.sessions(), sql.passwordLogin()));
-        warmup = createWarmup();
-        startJobs();
-        registerGauges();
+        try (var _ = threads.owner().bind()) {
+            threads.eventLoop().execute(ThreadPriority::tryRaise);
+            releaseBallast(config);
+            warnOfSignals(config);
+            tls = ConfiguredTls.open(config);
+            authenticators = ConfiguredTls.authenticators(config, tls);
+            certificates = new AuthorityReplication(config, tls);
+            grpc =
+                    new GrpcPort(
+                            threads,
+                            identity.group(),
+                            metrics.calls(),
+                            GrpcTls.of(tls, config.security()));
+            core = new NodeReplication(config, identity, threads, grpc, tls, restart);
+            gateway = core.gateway;
+            archiver = new Archiver(gateway, core.log, core.source, core.holds, config);
+            watches =
+                    new WatchService(
+                            gateway,
+                            WatchSettings.DEFAULT.withProgressInterval(
+                                    config.limits().watchProgressInterval()),
+                            PortUnification::hangUp);
+            sqlDependencies = createSqlDependencies();
+            var access = openGrpc();
+            sql = SqlServer.open(config, identity, gateway, sqlDependencies, access, accounts);
+            // The health checks open last, so that a node that is ready accepts every client.
+            http =
+                    HttpPort.open(
+                            config, gateway, metrics, new HttpPort.Security(access, httpTls()));
+            http.serve(Console.PATH, new Console(config, sql.sessions(), sql.passwordLogin()));
+            warmup = createWarmup();
+            startJobs();
+            registerGauges();
+        }
     }
 
     /// Starts a node that changes its role only at its next start.
@@ -377,7 +381,7 @@ public final class Node implements AutoCloseable {
                 "warming_up",
                 "1 while the warm-up of this node advances.",
                 () -> warmup.isAdvancing() ? 1 : 0);
-        SqlThreads.execute("sql-warmup", () -> sql.warmUp(threads::isStopping));
+        SqlThreads.execute("sql-warmup", sql::warmUp);
         core.addJobs(jobs);
         jobs.everywhere("hold log for archive", archiver::runUpkeep).every(Duration.ofMillis(500));
         if (tls != null) {
@@ -421,11 +425,21 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    /// Transfers the leadership, finishes the requests in flight, and closes. Blocks for seconds.
+    /// Transfers the leadership, finishes the requests in flight, joins the threads, and only then
+    /// closes the store. Blocks for seconds, and throws if a thread does not end.
     @Override
     public void close() {
         LOG.info("stops");
-        threads.markStopping();
+        threads.owner().markStopping();
+        try (var _ = threads.owner().bind()) {
+            closeParts();
+        }
+        threads.close();
+        core.machine.close();
+        LOG.info("stopped");
+    }
+
+    private void closeParts() {
         archiver.noteLeadership();
         try {
             transferLeadership();
@@ -446,11 +460,6 @@ public final class Node implements AutoCloseable {
         archiver.flush();
         core.log.close();
         core.links.close();
-        sqlDependencies.remoteSessions().close();
-        threads.closeStorage();
-        core.machine.close();
-        threads.close();
-        LOG.info("stopped");
     }
 
     private void transferLeadership() throws InterruptedException {

@@ -181,7 +181,7 @@ final class NodeReplication {
                         log,
                         () -> machine.appliedIndex().get(),
                         () ->
-                                !threads.isStopping()
+                                !threads.owner().isStopping()
                                         && !gateway.hasBacklog()
                                         && !gateway.isDiverged());
         var probes = new PortProbes(log, links::channel, grpc::connect);
@@ -336,12 +336,7 @@ final class NodeReplication {
                         checkpoints,
                         threads.eventLoop());
         var entries =
-                new EntryService(
-                        source,
-                        gateway,
-                        machine.appliedIndex(),
-                        sites::registerStandby,
-                        threads::isStopping);
+                new EntryService(source, gateway, machine.appliedIndex(), sites::registerStandby);
         var services =
                 new ArrayList<>(
                         List.of(

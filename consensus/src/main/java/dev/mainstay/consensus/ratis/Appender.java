@@ -3,6 +3,7 @@ package dev.mainstay.consensus.ratis;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.PeerEncryption;
 import dev.mainstay.consensus.lease.ReadLeases;
+import dev.mainstay.support.BoundedCall;
 import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.time.Duration;
@@ -46,7 +47,7 @@ final class Appender extends LogAppenderBase {
 
     private static final long RETRY_MILLIS_MAX = 50;
     private static final long INSTALL_MILLIS = 100;
-    private static final long LOCK_MILLIS_MAX = 1_000;
+    private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(1);
     private static final long POLL_MILLIS = 100;
     private static final long NOT_HELD = 0;
     private static final long NO_INDEX = -1;
@@ -478,10 +479,9 @@ final class Appender extends LogAppenderBase {
         }
         // Ratis takes the server lock for this, and a thread that steps down holds that lock.
         var request =
-                UninterruptibleTask.await(
-                        () -> newInstallSnapshotNotificationRequest(first),
-                        LOCK_MILLIS_MAX,
-                        "this member is busy");
+                BoundedCall.start(
+                                "Raft's server", () -> newInstallSnapshotNotificationRequest(first))
+                        .await(LOCK_TIMEOUT);
         var answer = installs.ask(request, InstallSnapshotReplyProto.parser());
         isJoinFailing = answer.getResult() == GroupGuard.FETCH_FAILS && isJoining();
         recordResponse();

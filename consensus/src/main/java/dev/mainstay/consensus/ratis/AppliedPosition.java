@@ -2,10 +2,10 @@ package dev.mainstay.consensus.ratis;
 
 import dev.mainstay.consensus.Identity;
 import dev.mainstay.consensus.LogPosition;
+import dev.mainstay.support.Threads;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -29,9 +29,7 @@ final class AppliedPosition implements AutoCloseable {
 
     private final PositionFile written;
     private final PositionFile copy;
-    private final ScheduledExecutorService syncer =
-            Executors.newSingleThreadScheduledExecutor(
-                    Thread.ofPlatform().name("applied-sync").daemon().factory());
+    private final ScheduledExecutorService syncer = Threads.platform("applied-sync").timer();
 
     /// Volatile: written under the monitor of this object.
     private volatile @Nullable LogPosition newest;

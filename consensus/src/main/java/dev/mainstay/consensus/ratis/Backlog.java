@@ -1,6 +1,7 @@
 package dev.mainstay.consensus.ratis;
 
 import dev.mainstay.support.Deadline;
+import dev.mainstay.support.Threads;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
@@ -43,8 +44,7 @@ final class Backlog {
             add(request);
             return CompletableFuture.completedFuture(null);
         }
-        return CompletableFuture.runAsync(
-                () -> await(request), task -> Thread.ofVirtual().name("backlog").start(task));
+        return CompletableFuture.runAsync(() -> await(request), Threads.virtual("backlog"));
     }
 
     private void await(AppendEntriesRequestProto request) {

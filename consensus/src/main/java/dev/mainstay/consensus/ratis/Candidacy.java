@@ -1,5 +1,6 @@
 package dev.mainstay.consensus.ratis;
 
+import dev.mainstay.support.BoundedCall;
 import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -226,7 +227,7 @@ final class Candidacy {
                         });
         var vote = askUntilAnswered(round, send);
         if (vote.getServerReply().getSuccess()) {
-            var _ = UninterruptibleTask.start(() -> repeat(round, send));
+            var _ = BoundedCall.start("a voter", () -> repeat(round, send));
             var _ = await(round, own);
         }
         return vote;
@@ -266,7 +267,7 @@ final class Candidacy {
 
     private static <T> CompletableFuture<T> start(Round round, Callable<T> work) {
         round.awaited.incrementAndGet();
-        return UninterruptibleTask.start(work)
+        return BoundedCall.start("a voter", work)
                 .whenComplete((_, _) -> round.awaited.decrementAndGet());
     }
 

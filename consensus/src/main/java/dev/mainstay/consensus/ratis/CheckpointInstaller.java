@@ -7,6 +7,7 @@ import dev.mainstay.consensus.Peers;
 import dev.mainstay.consensus.StateMachine;
 import dev.mainstay.support.CrashPoint;
 import dev.mainstay.support.Deadline;
+import dev.mainstay.support.Threads;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Files;
@@ -15,7 +16,6 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -116,13 +116,7 @@ final class CheckpointInstaller implements AutoCloseable {
     /// Schedules the deletion of an earlier attempt's files, unless a new attempt resumes them
     /// first.
     void sweepLater() {
-        try {
-            var _ =
-                    timer.schedule(
-                            () -> sweep(System.nanoTime()), DEPOSED_SECONDS, TimeUnit.SECONDS);
-        } catch (RejectedExecutionException _) {
-            // The member is stopping. Its next start schedules the sweep again.
-        }
+        var _ = timer.schedule(() -> sweep(System.nanoTime()), DEPOSED_SECONDS, TimeUnit.SECONDS);
     }
 
     /// Moves leftover files aside on the timer thread, and deletes them on another thread.
@@ -143,7 +137,7 @@ final class CheckpointInstaller implements AutoCloseable {
                 LOG.warn("what is left of a checkpoint stays in {}: {}", incoming, e.toString());
             }
         }
-        Thread.ofPlatform().name("sweep").daemon().start(() -> delete(leftOver));
+        Threads.platform("sweep").start(() -> delete(leftOver));
     }
 
     private static void delete(Path directory) {
@@ -290,8 +284,7 @@ final class CheckpointInstaller implements AutoCloseable {
         /// Whether this attempt replaces a diverged state, and so needs no request from Ratis.
         private final boolean isRenewal;
 
-        private final Thread thread =
-                Thread.ofPlatform().name("install").daemon().unstarted(this::run);
+        private final Thread thread = Threads.platform("install").unstarted(this::run);
 
         /// The request that waits for this attempt, or null. Guarded by `lock`.
         private @Nullable InstallRequest request;
@@ -321,7 +314,7 @@ final class CheckpointInstaller implements AutoCloseable {
             if (isDeposed && end == null) {
                 var deposed = timer.schedule(this::cancel, DEPOSED_SECONDS, TimeUnit.SECONDS);
                 end = deposed;
-                Thread.ofVirtual().name("install-source").start(() -> watchSource(deposed));
+                Threads.virtual("install-source").start(() -> watchSource(deposed));
             } else if (!isDeposed && end != null) {
                 end.cancel(false);
                 end = null;
@@ -478,9 +471,7 @@ final class CheckpointInstaller implements AutoCloseable {
                     return;
                 }
             }
-            Thread.ofPlatform()
-                    .name("rebuild")
-                    .daemon()
+            Threads.platform("rebuild")
                     .start(() -> host.rebuild("nobody picked up the fetched checkpoint"));
         }
     }

@@ -1,9 +1,11 @@
 package dev.mainstay.consensus.ratis;
 
 import dev.mainstay.consensus.Member;
+import dev.mainstay.support.BoundedCall;
 import dev.mainstay.support.NetworkPartition;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
@@ -60,8 +62,10 @@ final class DeadLeaderDetector {
         var peer = division.getRaftConf().getPeer(member);
         try {
             return peer != null
-                    && UninterruptibleTask.await(
-                            () -> isRefused(peer.getAddress()), CONNECT_MILLIS_MAX, "no answer");
+                    && BoundedCall.start(
+                                    "the leader",
+                                    () -> BoundedCall.mayHang(() -> isRefused(peer.getAddress())))
+                            .await(Duration.ofMillis(CONNECT_MILLIS_MAX));
         } catch (IOException _) {
             return false;
         }

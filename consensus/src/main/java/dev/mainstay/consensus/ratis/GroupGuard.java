@@ -1,5 +1,6 @@
 package dev.mainstay.consensus.ratis;
 
+import dev.mainstay.support.BoundedCall;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -151,12 +152,14 @@ final class GroupGuard implements PeerRequests {
 
     void disconnected(RaftPeerId member) {
         var _ =
-                UninterruptibleTask.start(() -> {
-                    if (dead.isDead(member)) {
-                        hooks.leaderDied(RatisTypes.memberId(member));
-                    }
-                    return true;
-                });
+                BoundedCall.start(
+                        "the leader",
+                        () -> {
+                            if (dead.isDead(member)) {
+                                hooks.leaderDied(RatisTypes.memberId(member));
+                            }
+                            return true;
+                        });
     }
 
     @Override

@@ -3,11 +3,11 @@ package dev.mainstay.consensus.ratis;
 import dev.mainstay.consensus.Ballast;
 import dev.mainstay.consensus.Footprint;
 import dev.mainstay.consensus.LogSettings;
+import dev.mainstay.support.Threads;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -65,8 +65,8 @@ final class HealthMonitor implements AutoCloseable {
     private final StallDetector loneStall;
 
     private final StallDetector applyStall;
-    private final ScheduledExecutorService healthThread = thread("health");
-    private final ScheduledExecutorService diskThread = thread("disk-space");
+    private final ScheduledExecutorService healthThread = Threads.platform("health").timer();
+    private final ScheduledExecutorService diskThread = Threads.platform("disk-space").timer();
 
     /// Written by the disk thread, read by proposers.
     private volatile long free = Long.MAX_VALUE;
@@ -104,11 +104,6 @@ final class HealthMonitor implements AutoCloseable {
         // same entries would have to be applied again.
         this.applyStall = new StallDetector(stalled.multipliedBy(5), NEVER);
         this.actions = actions;
-    }
-
-    private static ScheduledExecutorService thread(String name) {
-        return Executors.newSingleThreadScheduledExecutor(
-                Thread.ofPlatform().name(name).daemon().factory());
     }
 
     void start() {

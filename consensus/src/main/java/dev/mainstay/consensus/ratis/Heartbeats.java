@@ -1,6 +1,7 @@
 package dev.mainstay.consensus.ratis;
 
 import dev.mainstay.consensus.ThreadPriority;
+import dev.mainstay.support.Threads;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -33,7 +34,7 @@ final class Heartbeats {
     }
 
     void start() {
-        thread = Thread.ofPlatform().name("raft-heartbeat").daemon().start(this::run);
+        thread = Threads.platform("raft-heartbeat").start(this::run);
     }
 
     boolean isStarted() {

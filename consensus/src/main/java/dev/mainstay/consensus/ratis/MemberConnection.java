@@ -2,6 +2,7 @@ package dev.mainstay.consensus.ratis;
 
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.PeerEncryption;
+import dev.mainstay.support.BoundedCall;
 import dev.mainstay.support.NetworkPartition;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
@@ -12,6 +13,8 @@ import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.time.Duration;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -167,12 +170,13 @@ final class MemberConnection implements Closeable {
     }
 
     private static InetSocketAddress resolve(String address) throws IOException {
-        var otherwise = address + " is not found";
+        Callable<InetSocketAddress> lookup =
+                () -> BoundedCall.mayHang(() -> Member.socketAddress(address));
         var found =
-                UninterruptibleTask.await(
-                        () -> Member.socketAddress(address), CONNECT_MILLIS_MAX, otherwise);
+                BoundedCall.start("the name server of " + address, lookup)
+                        .await(Duration.ofMillis(CONNECT_MILLIS_MAX));
         if (found.isUnresolved()) {
-            throw new IOException(otherwise);
+            throw new IOException(address + " is not found");
         }
         return found;
     }

@@ -11,7 +11,9 @@ import dev.mainstay.consensus.Peers;
 import dev.mainstay.consensus.ReadIndexRounds;
 import dev.mainstay.consensus.ReplicationThread;
 import dev.mainstay.consensus.lease.ReadLeases;
+import dev.mainstay.support.BoundedCall;
 import dev.mainstay.support.Deadline;
+import dev.mainstay.support.Threads;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,7 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -90,8 +92,7 @@ final class MemberEvents
     private final ConcurrentMap<RaftPeerId, Thread> appenders = new ConcurrentHashMap<>();
     private final AtomicLong electionsWon = new AtomicLong();
     private final ExecutorService listenerThread =
-            Executors.newSingleThreadExecutor(
-                    Thread.ofPlatform().name("log-events").daemon().factory());
+            Threads.platform("log-events").pool(1, new LinkedBlockingQueue<>());
 
     /// Whether an applied configuration has contained this member. Written by the apply thread and
     /// Ratis' install threads.
@@ -211,10 +212,12 @@ final class MemberEvents
     @Override
     public void voting(long term, String candidate) {
         var _ =
-                UninterruptibleTask.start(() -> {
-                    vote.anticipate(term, candidate);
-                    return true;
-                });
+                BoundedCall.start(
+                        "the disk",
+                        () -> {
+                            vote.anticipate(term, candidate);
+                            return true;
+                        });
     }
 
     @Override

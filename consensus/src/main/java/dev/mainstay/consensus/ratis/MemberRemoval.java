@@ -5,6 +5,7 @@ import dev.mainstay.consensus.LogListener;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.Peers;
 import dev.mainstay.support.Deadline;
+import dev.mainstay.support.Threads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -39,7 +40,7 @@ final class MemberRemoval {
 
     /// Checks the removal on its own thread, since an election may have to finish first.
     void check(List<Member> others) {
-        Thread.ofPlatform().name("removal").daemon().start(() -> end(others));
+        Threads.platform("removal").start(() -> end(others));
     }
 
     private void end(List<Member> others) {

@@ -3,7 +3,9 @@ package dev.mainstay.consensus.ratis;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.PeerEncryption;
 import dev.mainstay.consensus.ThrottledWarnings;
+import dev.mainstay.support.BoundedCall;
 import dev.mainstay.support.Deadline;
+import dev.mainstay.support.Threads;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
@@ -146,7 +148,7 @@ final class RaftPort implements RaftServerRpc {
     @Override
     public void start() {
         wires.opening();
-        Thread.ofPlatform().name("raft-port").daemon().start(this::accept);
+        Threads.platform("raft-port").start(this::accept);
     }
 
     private void accept() {
@@ -169,7 +171,7 @@ final class RaftPort implements RaftServerRpc {
         boolean isServed = false;
         try {
             if (!port.isClosed()) {
-                Thread.ofPlatform().name("raft-in").daemon().start(() -> serve(connection));
+                Threads.platform("raft-in").start(() -> serve(connection));
                 isServed = true;
             }
         } finally {
@@ -179,13 +181,11 @@ final class RaftPort implements RaftServerRpc {
         }
     }
 
-    private void serve(Socket connection) {
+    private void serve(Socket connection) throws InterruptedException {
         try {
             converse(connection);
         } catch (EOFException | SocketException e) {
             LOG.debug("{} has ended", connection, e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         } catch (IOException | RuntimeException e) {
             complain(connection, e);
         } finally {
@@ -391,13 +391,13 @@ final class RaftPort implements RaftServerRpc {
                                 .thenApply(reply -> QueuedAppends.limit(reply, entries));
                 // The next three wait for the disk, while this thread sends keepalives.
                 case RequestVoteRequestProto vote ->
-                        UninterruptibleTask.start(() -> requests.vote(vote));
+                        BoundedCall.start("the disk", () -> requests.vote(vote));
                 case InstallSnapshotRequestProto install ->
-                        UninterruptibleTask.start(() -> requests.install(install));
+                        BoundedCall.start("the disk", () -> requests.install(install));
                 case StartLeaderElectionRequestProto election -> {
                     requests.termMayRise();
                     requests.offered(InterimLeader.read(election));
-                    yield UninterruptibleTask.start(() -> server.startLeaderElection(election));
+                    yield BoundedCall.start("the disk", () -> server.startLeaderElection(election));
                 }
                 default -> throw new IllegalArgumentException("nobody asks " + request);
             };

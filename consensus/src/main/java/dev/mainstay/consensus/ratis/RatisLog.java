@@ -31,6 +31,7 @@ import dev.mainstay.consensus.Standing;
 import dev.mainstay.consensus.StateMachine;
 import dev.mainstay.consensus.lease.ReadLeaseClock;
 import dev.mainstay.consensus.lease.ReadLeases;
+import dev.mainstay.support.Threads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -69,14 +70,11 @@ public final class RatisLog implements ReplicatedLog {
     private final HealthActions healthActions;
     private final ElectionTimer elections;
     private final IsolationDetector isolation;
-    private final ScheduledExecutorService timer =
-            Executors.newSingleThreadScheduledExecutor(
-                    Thread.ofPlatform().name("log-timer").daemon().factory());
+    private final ScheduledExecutorService timer = Threads.platform("log-timer").timer();
 
     /// Runs tasks that may block for any length of time.
     private final ExecutorService workers =
-            Executors.newCachedThreadPool(
-                    Thread.ofPlatform().name("log-worker-", 0).daemon().factory());
+            Executors.newCachedThreadPool(Threads.platform("log-worker"));
 
     private final AtomicBoolean hasFailed = new AtomicBoolean();
 

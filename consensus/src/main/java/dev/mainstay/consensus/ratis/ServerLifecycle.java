@@ -4,7 +4,9 @@ import dev.mainstay.consensus.CannotStartException;
 import dev.mainstay.consensus.LogOperationException;
 import dev.mainstay.consensus.LogOperationException.Kind;
 import dev.mainstay.consensus.Membership;
+import dev.mainstay.support.BoundedCall;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -15,7 +17,7 @@ import org.slf4j.LoggerFactory;
 final class ServerLifecycle {
 
     private static final Logger LOG = LoggerFactory.getLogger(ServerLifecycle.class);
-    private static final long WRITE_MILLIS_MAX = 120_000;
+    private static final Duration WRITE_TIMEOUT = Duration.ofMinutes(2);
 
     private final RatisServer.Plan plan;
 
@@ -53,12 +55,10 @@ final class ServerLifecycle {
         try {
             // On a slow disk, the old server would otherwise replace the new server's files.
             var _ =
-                    UninterruptibleTask.await(
-                            Executors.callable(server::awaitWrites),
-                            WRITE_MILLIS_MAX,
-                            "Raft cannot restart, because a write to the disk hangs");
+                    BoundedCall.start("the disk", Executors.callable(server::awaitWrites))
+                            .await(WRITE_TIMEOUT);
         } catch (IOException e) {
-            throw new CannotStartException(String.valueOf(e.getMessage()), e);
+            throw new CannotStartException("Raft cannot restart: " + e.getMessage(), e);
         }
         whileStopped.run();
         start(events);

@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import dev.mainstay.consensus.ThreadPriority;
+import dev.mainstay.support.Threads;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -42,30 +43,26 @@ final class SyncProbe implements AutoCloseable {
     SyncProbe(TestHooks.Disk disk, Path directory, LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
         var file = directory.resolve("sync-probe");
-        thread = Thread.ofPlatform().name("sync-probe").daemon().unstarted(() -> run(disk, file));
+        thread = Threads.platform("sync-probe").unstarted(() -> run(disk, file));
     }
 
     void start() {
         thread.start();
     }
 
-    private void run(TestHooks.Disk disk, Path path) {
+    private void run(TestHooks.Disk disk, Path path) throws InterruptedException {
         // A wait for a processor would count as a slow disk, and depose a leader that is only busy.
         ThreadPriority.tryRaise();
-        try {
-            while (true) {
-                try (var file = FileChannel.open(path, CREATE, WRITE, DELETE_ON_CLOSE)) {
-                    while (true) {
-                        Thread.sleep(PERIOD.minusMillis(sample(disk, file)));
-                    }
-                } catch (IOException e) {
-                    // The log's own writes decide whether a full or failing disk ends the node.
-                    LOG.debug("the time of a sync cannot be measured", e);
-                    Thread.sleep(PERIOD);
+        while (true) {
+            try (var file = FileChannel.open(path, CREATE, WRITE, DELETE_ON_CLOSE)) {
+                while (true) {
+                    Thread.sleep(PERIOD.minusMillis(sample(disk, file)));
                 }
+            } catch (IOException e) {
+                // The log's own writes decide whether a full or failing disk ends the node.
+                LOG.debug("the time of a sync cannot be measured", e);
+                Thread.sleep(PERIOD);
             }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
         }
     }
 

@@ -5,6 +5,7 @@ import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.PeerEncryption;
 import dev.mainstay.consensus.Peers;
 import dev.mainstay.consensus.ReadIndexRounds;
+import dev.mainstay.support.Threads;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -40,19 +41,17 @@ final class VoterTerms implements ReadIndexRounds.Terms {
     private @Nullable TermConnection open(Member voter) {
         var connection = new TermConnection(self, voter, encryption);
         try {
-            Thread.ofPlatform().name("raft-terms").daemon().start(() -> run(voter, connection));
+            Threads.platform("raft-terms").start(() -> run(voter, connection));
             return connection;
         } catch (OutOfMemoryError _) {
             return null;
         }
     }
 
-    private void run(Member voter, TermConnection connection) {
+    private void run(Member voter, TermConnection connection) throws InterruptedException {
         try {
             connection.run().forEach(answer -> answer.accept(Peers.NO_ANSWER));
             Thread.sleep(RECONNECT_PAUSE);
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
         } finally {
             connections.remove(voter);
         }

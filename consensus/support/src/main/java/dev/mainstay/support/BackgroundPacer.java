@@ -77,6 +77,7 @@ public final class BackgroundPacer {
         var pacer = OF_THREAD.get();
         long age = System.nanoTime() - pacer.readAt;
         if (age >= INTERVAL_NANOS) {
+            ThreadOwner.check();
             long before = pacer.threadNanos;
             pacer.threadNanos = THREADS.getCurrentThreadCpuTime();
             if (age < STALE_NANOS && isYielding()) {

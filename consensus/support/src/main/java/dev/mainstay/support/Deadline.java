@@ -61,6 +61,7 @@ public record Deadline(long nanoTime) {
     /// Like [#sleep], but an `unpark` or an interrupt only ends the pause early. The interrupt
     /// stays set, and does not shorten later pauses.
     public boolean park(Duration pause) {
+        ThreadOwner.check();
         long left = remainingNanos();
         boolean wasInterrupted = Thread.interrupted();
         LockSupport.parkNanos(Math.min(left, pause.toNanos()));

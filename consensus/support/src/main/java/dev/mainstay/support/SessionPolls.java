@@ -37,6 +37,7 @@ public final class SessionPolls {
 
     /// Parks for `nanos`, or longer.
     public static void park(long nanos) {
+        ThreadOwner.check();
         try {
             LockSupport.parkNanos(stretch(nanos, PAUSING.incrementAndGet()));
         } finally {

@@ -19,6 +19,7 @@ import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Members.MemberReport;
 import dev.mainstay.server.gateway.Members.MemberView;
 import dev.mainstay.server.group.AppliedIndex;
+import dev.mainstay.support.Threads;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -56,15 +57,12 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     }
 
     private <T> void answer(StreamObserver<T> observer, Work<T> work) {
-        Thread.ofVirtual()
-                .name("admin")
+        Threads.virtual("admin")
                 .start(() -> {
                     try {
                         send(observer, work.run());
                     } catch (LogOperationException e) {
                         fail(observer, status(e.kind()).withDescription(e.getMessage()));
-                    } catch (InterruptedException e) {
-                        fail(observer, Status.CANCELLED);
                     }
                 });
     }

@@ -9,6 +9,7 @@ import dev.mainstay.server.security.Audit;
 import dev.mainstay.server.security.AuthorityKeys;
 import dev.mainstay.server.security.Tls;
 import dev.mainstay.support.Deadline;
+import dev.mainstay.support.Threads;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
@@ -142,8 +143,8 @@ public final class AuthoritySharing {
 
     public ServerServiceDefinition definition() {
         var handler =
-                ServerCalls.<Struct, BoolValue>asyncUnaryCall(
-                        (offer, answer) -> Thread.startVirtualThread(() -> answer(offer, answer)));
+                ServerCalls.<Struct, BoolValue>asyncUnaryCall((offer, answer) ->
+                        Threads.virtual("authority-offer").start(() -> answer(offer, answer)));
         return ServerServiceDefinition.builder(NAME).addMethod(OFFER, handler).build();
     }
 

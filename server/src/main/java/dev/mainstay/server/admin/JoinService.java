@@ -10,6 +10,7 @@ import dev.mainstay.server.security.Tls;
 import dev.mainstay.statemachine.command.Command.PutSetting;
 import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.support.Deadline;
+import dev.mainstay.support.Threads;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.Context;
@@ -126,8 +127,7 @@ public final class JoinService {
 
     private void certify(Struct request, StreamObserver<Struct> answer) {
         var token = CERTIFICATE.get();
-        Thread.ofVirtual()
-                .name("joining")
+        Threads.virtual("joining")
                 .start(() -> {
                     try {
                         answer.onNext(struct(admit(token, request)));

@@ -2,6 +2,7 @@ package dev.mainstay.server.admin;
 
 import com.google.protobuf.Struct;
 import dev.mainstay.consensus.LogOperationException;
+import dev.mainstay.support.Threads;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
@@ -16,7 +17,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /// A gRPC service whose methods take and return named texts, and may block. Each call has a virtual
@@ -66,14 +66,8 @@ public record TextCalls(String service) {
                             // throw.
                             ((ServerCallStreamObserver<Struct>) answer)
                                     .setOnCancelHandler(() -> {});
-                            Thread.startVirtualThread(() -> {
-                                var reply = run(handler, request, answer);
-                                try {
-                                    eventLoop.execute(reply);
-                                } catch (RejectedExecutionException _) {
-                                    // The node has stopped, and the caller's connection is closed.
-                                }
-                            });
+                            Threads.virtual("text-call")
+                                    .start(() -> eventLoop.execute(run(handler, request, answer)));
                         })));
         return definition.build();
     }

@@ -7,7 +7,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 
-/// Work that an [ArchiveThread] repeats. It belongs to that thread.
+/// Work that the [Archiver] repeats on a thread of its own. It belongs to that thread.
 interface ArchiveTask {
 
     /// Does what is due.

@@ -10,15 +10,16 @@ import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.group.ArchiveFork;
 import dev.mainstay.sql.service.ArchiveService;
 import dev.mainstay.support.Deadline;
+import dev.mainstay.support.Threads;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Supplier;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +40,8 @@ public final class Archiver implements AutoCloseable {
     /// How long a node that stops waits for its last segment.
     private static final Duration FLUSH_WAIT = Duration.ofSeconds(3);
 
+    private static final Duration PAUSE = Duration.ofMillis(100);
+    private static final Duration LONG_PAUSE = Duration.ofMillis(500);
     private static final Duration READY_WAIT = Duration.ofSeconds(2);
 
     /// A former leader flushes for this long, because its successor may stop without a majority.
@@ -64,11 +67,13 @@ public final class Archiver implements AutoCloseable {
     /// Volatile: written by [#noteLeadership].
     private volatile Deadline flushesUntil = Deadline.now();
 
-    /// Guarded by this object's monitor.
-    private boolean isClosed;
+    /// Volatile: written by the thread that stops the node.
+    private volatile boolean isClosed;
 
-    private record Workers(
-            MemberArchiver member, LeaderArchiver leader, List<ArchiveThread> threads) {}
+    /// When each task counts as stalled, unless it makes progress first.
+    private final Map<ArchiveTask, Deadline> stalls = new ConcurrentHashMap<>();
+
+    private record Workers(MemberArchiver member, LeaderArchiver leader) {}
 
     /// @param entries those of `log`, and those that this node pulled before a promotion
     public Archiver(
@@ -157,23 +162,40 @@ public final class Archiver implements AutoCloseable {
         }
     }
 
-    private synchronized void start() {
-        if (isClosed) {
-            return;
-        }
+    private void start() {
         var member = new MemberArchiver(gateway, log, state, config);
         var leader = new LeaderArchiver(gateway, log, entries, state, config.archive());
-        Supplier<ArchiveSettings> current = () -> Objects.requireNonNull(settings);
-        var threads =
-                List.of(
-                        new ArchiveThread("archive-member", member, current),
-                        new ArchiveThread("archive-leader", leader, current),
-                        new ArchiveThread(
-                                "archive-verifier",
-                                new ScheduledVerifier(gateway, state, config),
-                                current));
-        threads.forEach(ArchiveThread::start);
-        workers = new Workers(member, leader, threads);
+        var verifier = new ScheduledVerifier(gateway, state, config);
+        Threads.platform("archive-member").start(() -> repeat(member));
+        Threads.platform("archive-leader").start(() -> repeat(leader));
+        Threads.platform("archive-verifier").start(() -> repeat(verifier));
+        workers = new Workers(member, leader);
+    }
+
+    /// Repeats a task until [#close]. No failure of the task ends the node.
+    private void repeat(ArchiveTask task) throws InterruptedException {
+        try {
+            while (!isClosed) {
+                try {
+                    noteProgress(task);
+                    task.step(Objects.requireNonNull(settings), _ -> noteProgress(task));
+                } catch (IOException | RuntimeException e) {
+                    // The task reports the archive's failures. This one is the cluster's own.
+                    LOG.debug("the archiver tries again", e);
+                    Thread.sleep(LONG_PAUSE);
+                }
+                Thread.sleep(task.isIdle() ? LONG_PAUSE : PAUSE);
+            }
+        } finally {
+            task.disconnect();
+        }
+    }
+
+    private void noteProgress(ArchiveTask task) throws IOException {
+        stalls.put(task, Deadline.in(STALL));
+        if (isClosed) {
+            throw new InterruptedIOException("the node stops");
+        }
     }
 
     private void publishReport(ArchiveStatus status) throws IOException {
@@ -182,7 +204,7 @@ public final class Archiver implements AutoCloseable {
             return;
         }
         var report = running.member.report(status.timeline());
-        if (running.threads.stream().anyMatch(thread -> thread.silence().compareTo(STALL) > 0)) {
+        if (stalls.values().stream().anyMatch(Deadline::hasPassed)) {
             report =
                     report.withAccess("it has not answered for " + STALL.toSeconds() + " s", false);
         }
@@ -236,16 +258,9 @@ public final class Archiver implements AutoCloseable {
         }
     }
 
+    /// Ends the tasks without an interrupt, which would close files of the Raft log under them.
     @Override
-    public synchronized void close() {
+    public void close() {
         isClosed = true;
-        var running = workers;
-        try {
-            for (var thread : running == null ? List.<ArchiveThread>of() : running.threads) {
-                thread.stop();
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
     }
 }

@@ -9,14 +9,11 @@ import dev.mainstay.server.archive.store.TransferMonitor;
 import dev.mainstay.server.config.ArchiveAccess;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.group.ArchivePrimary;
+import dev.mainstay.support.BoundedCall;
 import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -77,18 +74,17 @@ final class LeaderArchiver implements ArchiveTask {
                     }
                 };
         var work =
-                new FutureTask<Boolean>(() -> {
-                    shipRest(!settings.url().equals(state.status().url()), monitor);
-                    return true;
-                });
-        Thread.ofPlatform().daemon().name("archive-flush").start(work);
+                BoundedCall.start(
+                        "the archive",
+                        () -> {
+                            shipRest(!settings.url().equals(state.status().url()), monitor);
+                            return true;
+                        });
+
         try {
-            return work.get(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
-        } catch (ExecutionException | TimeoutException e) {
+            return work.await(timeout);
+        } catch (IOException e) {
             LOG.debug("the last segment was not archived", e);
-            return false;
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
             return false;
         }
     }

@@ -13,6 +13,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.error.WaitEvent;
 import dev.mainstay.sql.plan.Statistics;
 import dev.mainstay.sql.service.ArchiveService;
+import dev.mainstay.support.BoundedCall;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -21,7 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -107,7 +107,8 @@ final class NodeArchiveService implements ArchiveService {
             var _ =
                     await(
                             () -> {
-                                ArchiveFiles.checkDirectory(directory);
+                                BoundedCall.runMayHang(
+                                        () -> ArchiveFiles.checkDirectory(directory));
                                 return directory;
                             },
                             CHECK_MAX);
@@ -138,17 +139,10 @@ final class NodeArchiveService implements ArchiveService {
 
     /// Reads the archive on a thread of its own, so that the statement can be canceled.
     private <T> T await(Callable<T> read, Duration timeout) throws IOException {
-        var listing =
-                new FutureTask<>(() -> {
-                    try {
-                        return read.call();
-                    } finally {
-                        listings.release();
-                    }
-                });
         var wait = ClusterWait.of(WaitEvent.EXTERNAL_REPLY, timeout);
         if (wait.until(nanos -> listings.tryAcquire(nanos, TimeUnit.NANOSECONDS))) {
-            Thread.ofPlatform().daemon().name("archive-listing").start(listing);
+            var listing = BoundedCall.start("the archive", read);
+            var _ = listing.whenComplete((_, _) -> listings.release());
             if (wait.untilDone(listing)) {
                 if (listing.state() == Future.State.SUCCESS) {
                     return listing.resultNow();

@@ -1,7 +1,7 @@
 /// Archives a running cluster. `timeline` has the archive's layout, `store` its bytes, and
 /// `recovery` the way back.
 ///
-/// - [Archiver] is the entry point. It holds back the log, and runs three [ArchiveThread]s with an
+/// - [Archiver] is the entry point. It holds back the log, and runs three threads with an
 ///   [ArchiveTask] each, under the cluster's [ArchiveSettings].
 /// - [LeaderArchiver] is the leader's task: [LogShipper] archives the log, [BackupScheduler] asks a
 ///   member for base backups, and [ArchivePruner] deletes what the retention no longer needs, also

@@ -6,6 +6,7 @@ import dev.mainstay.consensus.DurableFiles;
 import dev.mainstay.statemachine.storage.StorageFailure;
 import dev.mainstay.support.BackgroundPacer;
 import dev.mainstay.support.BlockOutputStream;
+import dev.mainstay.support.Threads;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.io.BufferedOutputStream;
@@ -46,7 +47,7 @@ final class BackupStream {
     void start() {
         call.setOnReadyHandler(wake::release);
         call.setOnCancelHandler(wake::release);
-        Thread.ofPlatform().daemon().name("backup").start(this::run);
+        Threads.platform("backup").start(this::run);
     }
 
     private void run() {

@@ -4,6 +4,7 @@ import dev.mainstay.consensus.Member;
 import dev.mainstay.sql.error.ClusterWait;
 import dev.mainstay.sql.error.WaitEvent;
 import dev.mainstay.sql.service.MemberRequest;
+import dev.mainstay.support.Threads;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -32,8 +33,7 @@ public final class MemberPoll {
         for (var member : members) {
             var answer =
                     CompletableFuture.supplyAsync(
-                            () -> transport.ask(member, request),
-                            Thread.ofVirtual().name("sql-members")::start);
+                            () -> transport.ask(member, request), Threads.virtual("sql-members"));
             open.put(member.id().name(), answer);
         }
         var wait = ClusterWait.of(WaitEvent.MEMBER_REPLY, timeout);

@@ -22,6 +22,7 @@ import dev.mainstay.sql.service.Cluster;
 import dev.mainstay.sql.service.MemberRequest;
 import dev.mainstay.sql.service.MemberRequest.LogProgress;
 import dev.mainstay.sql.txn.store.ReplayControl;
+import dev.mainstay.support.Threads;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
@@ -458,8 +459,7 @@ public final class NodeCluster implements Cluster {
     @Override
     public void beginSwitchOver(@Nullable String target, Duration timeout) {
         var targetId = transferTarget(target);
-        Thread.ofVirtual()
-                .name("switchover")
+        Threads.virtual("switchover")
                 .start(() -> {
                     try {
                         var _ = transferLeadership(targetId, timeout);

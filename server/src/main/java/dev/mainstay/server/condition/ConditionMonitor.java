@@ -7,6 +7,7 @@ import dev.mainstay.consensus.ReplicatedLog;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.MemberConditions;
 import dev.mainstay.support.Deadline;
+import dev.mainstay.support.Threads;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -116,7 +117,7 @@ public final class ConditionMonitor implements MemberConditions, AutoCloseable {
         local.log.setStandings(standings);
         var due = handovers.check(survey, standings, ages, elapsed);
         if (due != null) {
-            Thread.ofVirtual().name("handover").start(() -> handOver(due));
+            Threads.virtual("handover").start(() -> handOver(due));
         }
     }
 
@@ -236,7 +237,7 @@ public final class ConditionMonitor implements MemberConditions, AutoCloseable {
         }
     }
 
-    private void handOver(HandoverPolicy.Handover due) {
+    private void handOver(HandoverPolicy.Handover due) throws InterruptedException {
         var successor = due.successor();
         try {
             // Read leases and running transactions get up to two seconds before the transfer.
@@ -249,8 +250,6 @@ public final class ConditionMonitor implements MemberConditions, AutoCloseable {
                     successor.name(),
                     due.reason(),
                     e.getMessage());
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
         } finally {
             handovers.transferEnded();
         }
@@ -370,7 +369,7 @@ public final class ConditionMonitor implements MemberConditions, AutoCloseable {
     @Override
     public synchronized void close() {
         isClosed = true;
-        pauses.close();
+
         watch(List.of());
     }
 }

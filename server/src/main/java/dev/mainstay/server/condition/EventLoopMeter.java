@@ -1,6 +1,7 @@
 package dev.mainstay.server.condition;
 
 import dev.mainstay.support.Deadline;
+import dev.mainstay.support.Threads;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -30,7 +31,8 @@ final class EventLoopMeter {
             long began = System.nanoTime();
             task =
                     CompletableFuture.runAsync(
-                            () -> Thread.startVirtualThread(() -> recordWait(began)), eventLoop);
+                            () -> Threads.virtual("loop-meter").start(() -> recordWait(began)),
+                            eventLoop);
             due = Deadline.in(SLOW);
         } else if (due.hasPassed()) {
             busyUntil = Deadline.in(MEMORY);

@@ -3,6 +3,7 @@ package dev.mainstay.server.condition;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.server.condition.FailedConnection.Port;
 import dev.mainstay.support.Deadline;
+import dev.mainstay.support.Threads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -92,17 +93,12 @@ final class MemberWatch implements AutoCloseable {
 
     private void start(Runnable step, Supplier<Duration> period) {
         threads.add(
-                Thread.ofVirtual()
-                        .name("member-watch")
+                Threads.virtual("member-watch")
                         .start(() -> {
-                            try {
-                                while (true) {
-                                    var next = Deadline.in(period.get());
-                                    runSafely(step);
-                                    Thread.sleep(next.remaining());
-                                }
-                            } catch (InterruptedException _) {
-                                Thread.currentThread().interrupt();
+                            while (true) {
+                                var next = Deadline.in(period.get());
+                                runSafely(step);
+                                Thread.sleep(next.remaining());
                             }
                         }));
     }

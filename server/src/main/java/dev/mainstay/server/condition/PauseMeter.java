@@ -1,11 +1,12 @@
 package dev.mainstay.server.condition;
 
+import dev.mainstay.support.Threads;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
 /// Measures the share of the time in which this process does not run, by how late a sleeping thread
 /// wakes. The causes are a CPU quota, swapping, an overloaded host and garbage collection.
-final class PauseMeter implements AutoCloseable {
+final class PauseMeter {
 
     private static final long SLEEP_MILLIS = 20;
 
@@ -35,24 +36,18 @@ final class PauseMeter implements AutoCloseable {
     private volatile long longestMillis;
     private volatile int starvedWindowsLeft;
 
-    private final Thread thread =
-            Thread.ofPlatform().name("pause-meter").daemon().unstarted(this::run);
-
+    /// Starts the thread, which ends with the node.
     void start() {
-        thread.start();
+        Threads.platform("pause-meter").start(this::run);
     }
 
-    private void run() {
-        try {
-            long before = System.nanoTime();
-            while (true) {
-                Thread.sleep(SLEEP_MILLIS);
-                long now = System.nanoTime();
-                slept(TimeUnit.NANOSECONDS.toMillis(now - before));
-                before = now;
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
+    private void run() throws InterruptedException {
+        long before = System.nanoTime();
+        while (true) {
+            Thread.sleep(SLEEP_MILLIS);
+            long now = System.nanoTime();
+            slept(TimeUnit.NANOSECONDS.toMillis(now - before));
+            before = now;
         }
     }
 
@@ -91,10 +86,5 @@ final class PauseMeter implements AutoCloseable {
     /// Returns the longest recent pause, which fades within a few seconds. Any thread.
     long longestMillis() {
         return longestMillis;
-    }
-
-    @Override
-    public void close() {
-        thread.interrupt();
     }
 }

@@ -6,6 +6,7 @@ import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.security.Audit;
 import dev.mainstay.server.security.CertificateAuthority;
 import dev.mainstay.server.security.ThrottledAudit;
+import dev.mainstay.support.Threads;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -72,7 +73,7 @@ final class DiscoveryPort implements AutoCloseable {
                             .formatted(config.cluster().port(), e.getMessage()),
                     e);
         }
-        Thread.ofPlatform().name("discovery").daemon().start(this::accept);
+        Threads.platform("discovery").start(this::accept);
     }
 
     private void accept() {
@@ -80,7 +81,7 @@ final class DiscoveryPort implements AutoCloseable {
             connections.acquireUninterruptibly();
             try {
                 var socket = server.accept();
-                Thread.startVirtualThread(() -> serve(socket));
+                Threads.virtual("discovery").start(() -> serve(socket));
             } catch (IOException e) {
                 connections.release();
                 LOG.debug("the discovery port has accepted no connection: {}", e.toString());

@@ -6,6 +6,8 @@ import dev.mainstay.server.gateway.Downstream;
 import dev.mainstay.server.gateway.GroupGateway;
 import dev.mainstay.server.group.AppliedIndex;
 import dev.mainstay.support.Deadline;
+import dev.mainstay.support.ThreadOwner;
+import dev.mainstay.support.Threads;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.io.IOException;
@@ -15,7 +17,6 @@ import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -41,8 +42,7 @@ final class EntrySender {
             LocalSource source,
             GroupGateway gateway,
             AppliedIndex applied,
-            Consumer<List<String>> standbys,
-            BooleanSupplier isStopping) {}
+            Consumer<List<String>> standbys) {}
 
     private record Report(PullRequest request, long receivedNanos) {}
 
@@ -81,9 +81,7 @@ final class EntrySender {
     }
 
     void start(PullRequest first, Runnable ended) {
-        Thread.ofPlatform()
-                .daemon()
-                .name("entry-sender")
+        Threads.platform("entry-sender")
                 .start(() -> {
                     try {
                         sent = new LogIndex(first.index());
@@ -100,7 +98,7 @@ final class EntrySender {
         var members = host.gateway.members();
         Downstream downstream = null;
         try {
-            while (!isStopped && !host.isStopping.getAsBoolean()) {
+            while (!isStopped && !ThreadOwner.current().isStopping()) {
                 var last = Objects.requireNonNull(report);
                 if (System.nanoTime() - last.receivedNanos > REPORT_NANOS_MAX) {
                     return Status.DEADLINE_EXCEEDED;

@@ -3,6 +3,7 @@ package dev.mainstay.server.follow;
 import dev.mainstay.server.gateway.FormatGate;
 import dev.mainstay.server.gateway.GroupGateway;
 import dev.mainstay.server.group.AppliedIndex;
+import dev.mainstay.support.Threads;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -11,7 +12,6 @@ import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Semaphore;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /// The gRPC service by which any node serves its committed entries. Runs on the event loop, and
@@ -33,9 +33,8 @@ public final class EntryService {
             LocalSource source,
             GroupGateway gateway,
             AppliedIndex applied,
-            Consumer<List<String>> standbys,
-            BooleanSupplier isStopping) {
-        host = new EntrySender.Host(source, gateway, applied, standbys, isStopping);
+            Consumer<List<String>> standbys) {
+        host = new EntrySender.Host(source, gateway, applied, standbys);
     }
 
     public ServerServiceDefinition definition() {
@@ -48,21 +47,22 @@ public final class EntryService {
     private void probe(byte[] message, StreamObserver<byte[]> answer) {
         // Without a handler, an answer to a call that was cancelled would throw.
         ((ServerCallStreamObserver<byte[]>) answer).setOnCancelHandler(() -> {});
-        Thread.startVirtualThread(() -> {
-            try {
-                var request = FollowProtocol.decode(message, Probe.Request::read);
-                if (request.cluster() != 0 && request.cluster() != host.gateway().clusterId()) {
-                    answer.onError(FOREIGN.asRuntimeException());
-                    return;
-                }
-                answer.onNext(host.source().probe(request).encode());
-                answer.onCompleted();
-            } catch (IOException | IllegalStateException e) {
-                // The log or the store is closed.
-                answer.onError(
-                        Status.UNAVAILABLE.withDescription(e.getMessage()).asRuntimeException());
+        Threads.virtual("probe").start(() -> answer(message, answer));
+    }
+
+    private void answer(byte[] message, StreamObserver<byte[]> answer) {
+        try {
+            var request = FollowProtocol.decode(message, Probe.Request::read);
+            if (request.cluster() != 0 && request.cluster() != host.gateway().clusterId()) {
+                answer.onError(FOREIGN.asRuntimeException());
+                return;
             }
-        });
+            answer.onNext(host.source().probe(request).encode());
+            answer.onCompleted();
+        } catch (IOException | IllegalStateException e) {
+            // The log or the store is closed.
+            answer.onError(Status.UNAVAILABLE.withDescription(e.getMessage()).asRuntimeException());
+        }
     }
 
     /// The requests of one stream. The first request starts the sender.

@@ -4,6 +4,7 @@ import dev.mainstay.consensus.Membership;
 import dev.mainstay.consensus.MembershipText;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.Position;
+import dev.mainstay.support.Threads;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
@@ -62,7 +63,6 @@ public record Probe(
     /// @param after the last index that the asking node has; -1 if it needs no entries
     /// @param announced the number of an announced member; 0 for none
     public record Request(long cluster, long after, long announced) {
-
         public static Request of(long cluster) {
             return new Request(cluster, -1, 0);
         }
@@ -104,7 +104,7 @@ public record Probe(
                         return Optional.empty();
                     }
                 },
-                Thread::startVirtualThread);
+                Threads.virtual("probe"));
     }
 
     /// Asks the nodes at these addresses in parallel, and returns the answers by address.

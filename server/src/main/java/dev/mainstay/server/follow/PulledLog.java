@@ -23,13 +23,13 @@ import dev.mainstay.server.gateway.CascadingReplicas;
 import dev.mainstay.server.group.Epochs;
 import dev.mainstay.server.group.SettingCache;
 import dev.mainstay.statemachine.mvcc.ReadView;
+import dev.mainstay.support.Threads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -64,9 +64,7 @@ public final class PulledLog implements ReplicatedLog {
     private final SettingCache<Epochs> epochs;
     private final SettingCache<Membership> founders;
     private final List<Thread> threads = new ArrayList<>();
-    private final ScheduledExecutorService timer =
-            Executors.newSingleThreadScheduledExecutor(
-                    Thread.ofPlatform().name("log-timer").daemon().factory());
+    private final ScheduledExecutorService timer = Threads.platform("log-timer").timer();
 
     /// What the listener was told last. Guarded by `this`.
     private @Nullable MemberId reportedLeader;
@@ -136,9 +134,7 @@ public final class PulledLog implements ReplicatedLog {
 
     private void repeat(String name, long pauseMillis, Task task) {
         threads.add(
-                Thread.ofPlatform()
-                        .daemon()
-                        .name(name)
+                Threads.platform(name)
                         .start(() -> {
                             try {
                                 do {

@@ -9,6 +9,7 @@ import dev.mainstay.server.gateway.ClusterClock.Sample;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.mvcc.ClockJumps;
 import dev.mainstay.support.Deadline;
+import dev.mainstay.support.Threads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +17,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -87,7 +87,7 @@ public final class ClockComparison implements EntryClock {
     private Map<Member, Sample> sample(List<Member> members) {
         var clock = gateway.clock();
         var samples = new ConcurrentHashMap<Member, Sample>();
-        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+        try (var threads = Threads.virtual("clock-sample").scope()) {
             for (var member : members) {
                 threads.execute(() -> {
                     long asked = clock.monotonic();

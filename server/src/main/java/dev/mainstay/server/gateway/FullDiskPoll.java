@@ -1,6 +1,7 @@
 package dev.mainstay.server.gateway;
 
 import dev.mainstay.server.gateway.Members.MemberReport;
+import dev.mainstay.support.Threads;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -17,7 +18,6 @@ final class FullDiskPoll {
     private static final Duration ANSWER_AGE_MAX = Duration.ofSeconds(30);
 
     private record Answer(boolean isAnyFull, long nanos) {
-
         boolean isOlderThan(Duration age) {
             return System.nanoTime() - nanos >= age.toNanos();
         }
@@ -35,18 +35,16 @@ final class FullDiskPoll {
     boolean isAnyFull() {
         var answer = last;
         if (answer.isOlderThan(INTERVAL) && isAsking.compareAndSet(false, true)) {
-            Thread.ofVirtual().name("full-disk-poll").start(this::ask);
+            Threads.virtual("full-disk-poll").start(this::ask);
         }
         return answer.isAnyFull && !answer.isOlderThan(ANSWER_AGE_MAX);
     }
 
-    private void ask() {
+    private void ask() throws InterruptedException {
         try {
             boolean isAnyFull =
                     members.collectReports(TIMEOUT).stream().anyMatch(MemberReport::isDiskFull);
             last = new Answer(isAnyFull, System.nanoTime());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         } finally {
             isAsking.set(false);
         }

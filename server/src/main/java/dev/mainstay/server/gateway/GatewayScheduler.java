@@ -90,8 +90,8 @@ final class GatewayScheduler {
                     run.run();
                 }
             } catch (RuntimeException | Error e) {
-                LOG.error("a periodic task failed", e);
                 if (!isStopping) {
+                    LOG.error("a periodic task failed", e);
                     fatal.accept("a periodic task failed: " + e);
                 }
             }

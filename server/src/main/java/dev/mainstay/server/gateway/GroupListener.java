@@ -4,6 +4,7 @@ import dev.mainstay.consensus.LogListener;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.Membership;
 import dev.mainstay.consensus.Role;
+import dev.mainstay.support.Threads;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -61,10 +62,7 @@ final class GroupListener implements LogListener {
             }
             clock.lead(term);
             // There may be a million leases, and writes need not wait for them.
-            Thread.ofPlatform()
-                    .daemon()
-                    .name("leases")
-                    .start(scheduler.guarded(() -> loadLeases(term)));
+            Threads.platform("leases").start(scheduler.guarded(() -> loadLeases(term))::run);
             leadership.startLeading();
             LOG.info("leads the group in term {}", term);
             pending.retry();

@@ -5,12 +5,12 @@ import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.Membership;
 import dev.mainstay.server.gateway.Members.MemberReport;
 import dev.mainstay.server.gateway.PeerCalls.Report;
+import dev.mainstay.support.Threads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /// Asks members for their reports, in parallel. Blocking.
@@ -21,7 +21,7 @@ record MemberReports(Membership membership, PeerCalls remote, MemberConditions c
     List<MemberReport> collect(List<Member> members, MemberId self, Report own, Duration timeout)
             throws InterruptedException {
         var found = new ArrayList<Optional<Report>>();
-        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+        try (var threads = Threads.virtual("member-report").scope()) {
             var answers = new ArrayList<Future<Optional<Report>>>();
             for (var member : members) {
                 var time = conditions.answerTime(member.id(), timeout);

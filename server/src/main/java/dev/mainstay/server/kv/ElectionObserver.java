@@ -7,6 +7,7 @@ import dev.mainstay.statemachine.feed.Change;
 import dev.mainstay.statemachine.feed.CompactedException;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
+import dev.mainstay.support.Threads;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
@@ -67,7 +68,7 @@ final class ElectionObserver implements KeyChanges.Listener {
 
     /// Must be called before the service's method returns.
     void start() {
-        var thread = Thread.ofVirtual().name("observation").unstarted(this::run);
+        var thread = Threads.virtual("observation").unstarted(this::run);
         call.setOnReadyHandler(room::release);
         call.setOnCancelHandler(thread::interrupt);
         thread.start();

@@ -9,6 +9,7 @@ import dev.mainstay.statemachine.feed.FeedCursor;
 import dev.mainstay.statemachine.feed.RevisionChanges;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
+import dev.mainstay.support.Threads;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +59,7 @@ final class KeyChanges {
             if (!isFollowed) {
                 isFollowed = true;
                 var cursor = fromNow();
-                Thread.ofVirtual().name("key-changes").start(() -> follow(cursor));
+                Threads.virtual("key-changes").start(() -> follow(cursor));
             }
         }
     }

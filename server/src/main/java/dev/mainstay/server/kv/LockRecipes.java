@@ -10,9 +10,11 @@ import dev.mainstay.statemachine.command.KvOp;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.ReadView;
+import dev.mainstay.support.ThreadOwner;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /// The shared logic of locks and elections, as in etcd's `concurrency` package. Each contender puts
@@ -191,31 +193,14 @@ final class LockRecipes {
     /// Writes and waits for the result even if interrupted, keeping the interrupt for the next
     /// wait. A caller that has put a key must know it, in order to delete the key again.
     private KvWrites.Written write(KvWrites.CommandFactory factory) throws Rejection {
-        var answer = new ArrayBlockingQueue<Answer>(1);
+        var answer = new CompletableFuture<Answer>();
         writes.write(
                 factory,
-                written -> answer.add(new Answer.Done(written)),
-                error -> answer.add(new Answer.Refused(error)));
-        return switch (takeUninterruptibly(answer)) {
+                written -> answer.complete(new Answer.Done(written)),
+                error -> answer.complete(new Answer.Refused(error)));
+        return switch (ThreadOwner.await(answer)) {
             case Answer.Done(var written) -> written;
             case Answer.Refused(var error) -> throw new Rejection(error);
         };
-    }
-
-    private static Answer takeUninterruptibly(ArrayBlockingQueue<Answer> answer) {
-        boolean isInterrupted = false;
-        try {
-            while (true) {
-                try {
-                    return answer.take();
-                } catch (InterruptedException e) {
-                    isInterrupted = true;
-                }
-            }
-        } finally {
-            if (isInterrupted) {
-                Thread.currentThread().interrupt();
-            }
-        }
     }
 }

@@ -6,6 +6,7 @@ import dev.mainstay.client.proto.ResponseHeader;
 import dev.mainstay.client.proto.SnapshotResponse;
 import dev.mainstay.support.BlockOutputStream;
 import dev.mainstay.support.MessageDigests;
+import dev.mainstay.support.Threads;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,7 +49,7 @@ final class SnapshotStream {
         call.setOnCancelHandler(wake::release);
         // A virtual thread would occupy its carrier while it reads all keys, and delay health
         // checks.
-        Thread.ofPlatform().daemon().name("snapshot").start(this::run);
+        Threads.platform("snapshot").start(this::run);
     }
 
     private void run() {

@@ -1,6 +1,7 @@
 package dev.mainstay.server.kv;
 
 import dev.mainstay.consensus.LogOperationException;
+import dev.mainstay.support.Threads;
 import io.grpc.stub.StreamObserver;
 
 /// Runs a blocking unary call on its own virtual thread, which is interrupted if the client
@@ -18,7 +19,7 @@ final class WaitingCall<T> {
 
     private WaitingCall(StreamObserver<T> observer, Work<T> work) {
         this.work = work;
-        this.thread = Thread.ofVirtual().name("waiting-call").unstarted(this::run);
+        this.thread = Threads.virtual("waiting-call").unstarted(this::run);
         this.reply = UnaryReply.to(observer, thread::interrupt);
     }
 

@@ -3,6 +3,7 @@ package dev.mainstay.server.peer;
 import dev.mainstay.consensus.CannotStartException;
 import dev.mainstay.server.gateway.FormatGate;
 import dev.mainstay.server.release.Build;
+import dev.mainstay.support.Threads;
 import io.grpc.Channel;
 import io.grpc.ChannelCredentials;
 import io.grpc.Grpc;
@@ -10,7 +11,6 @@ import io.grpc.StatusRuntimeException;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
 /// Asks running nodes for their cluster's format, and refuses to run beside them if that is too
@@ -27,7 +27,7 @@ public final class NeighbourCheck {
             ChannelCredentials credentials, long group, Collection<String> addresses)
             throws CannotStartException {
         var reports = new ConcurrentSkipListMap<String, ReportResponse>();
-        try (var calls = Executors.newVirtualThreadPerTaskExecutor()) {
+        try (var calls = Threads.virtual("neighbour-check").scope()) {
             for (var at : addresses) {
                 calls.execute(() ->
                         ask(at, credentials, group).ifPresent(report -> reports.put(at, report)));

@@ -18,6 +18,7 @@ import dev.mainstay.server.gateway.ReadAhead;
 import dev.mainstay.statemachine.command.CommandCodec;
 import dev.mainstay.statemachine.mvcc.MalformedBytesException;
 import dev.mainstay.support.Deadline;
+import dev.mainstay.support.Threads;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -394,8 +395,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
 
     private void operate(Operation operation, StreamObserver<PeerOperationResponse> answer) {
         // A thread of its own, because this can take minutes.
-        Thread.ofVirtual()
-                .name("membership")
+        Threads.virtual("membership")
                 .start(() -> {
                     var response = PeerOperationResponse.newBuilder();
                     try {
@@ -404,8 +404,6 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
                     } catch (LogOperationException e) {
                         response.setKind(e.kind().name())
                                 .setMessage(String.valueOf(e.getMessage()));
-                    } catch (InterruptedException e) {
-                        response.setKind(Kind.FAILED.name()).setMessage("interrupted");
                     } catch (IllegalArgumentException e) {
                         // A malformed id or address.
                         response.setKind(Kind.FAILED.name())
@@ -423,9 +421,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
         }
         // A thread of its own: it reads all of the state, and clients' reads must not wait for
         // that.
-        Thread.ofPlatform()
-                .daemon()
-                .name("checkpoint")
+        Threads.platform("checkpoint")
                 .start(() -> {
                     try {
                         var opened = checkpoints.open(request.getCheckpoint());

@@ -6,6 +6,7 @@ import dev.mainstay.consensus.LogHolds;
 import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.tuning.Thresholds;
+import dev.mainstay.support.Threads;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.io.IOException;
@@ -149,7 +150,7 @@ public final class ServedCheckpoints {
         var transfer = new Transfer(request, file, chunks);
         chunks.setOnReadyHandler(transfer::wake);
         chunks.setOnCancelHandler(transfer::wake);
-        Thread.ofVirtual().name("checkpoint-transfer").start(transfer);
+        Threads.virtual("checkpoint-transfer").start(transfer);
     }
 
     void close(String name) throws IOException {
@@ -181,7 +182,7 @@ public final class ServedCheckpoints {
     }
 
     /// The transfer of one file.
-    private final class Transfer implements Runnable {
+    private final class Transfer implements Threads.Task {
         private final ReadCheckpointRequest request;
         private final Path file;
         private final ServerCallStreamObserver<CheckpointChunk> chunks;
@@ -203,7 +204,7 @@ public final class ServedCheckpoints {
         }
 
         @Override
-        public void run() {
+        public void run() throws InterruptedException {
             try (var channel = FileChannel.open(file, StandardOpenOption.READ)) {
                 channel.position(request.getOffset());
                 send(channel);
@@ -211,8 +212,6 @@ public final class ServedCheckpoints {
             } catch (IOException e) {
                 eventLoop.execute(
                         () -> chunks.onError(Status.fromThrowable(e).asRuntimeException()));
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
             }
         }
 

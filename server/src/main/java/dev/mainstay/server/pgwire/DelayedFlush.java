@@ -1,5 +1,6 @@
 package dev.mainstay.server.pgwire;
 
+import dev.mainstay.support.Threads;
 import java.io.Flushable;
 import java.io.IOException;
 import java.time.Duration;
@@ -29,7 +30,7 @@ final class DelayedFlush {
         isWanted = true;
         if (!isScheduled) {
             isScheduled = true;
-            Thread.startVirtualThread(this::flushLater);
+            Threads.virtual("sql-flush").start(this::flushLater);
         }
     }
 

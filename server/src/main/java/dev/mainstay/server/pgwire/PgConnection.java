@@ -6,6 +6,7 @@ import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.session.startup.SessionStartup;
 import dev.mainstay.sql.setting.LogLevel;
 import dev.mainstay.support.Deadline;
+import dev.mainstay.support.Threads;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -190,7 +191,7 @@ final class PgConnection implements Runnable {
         releaseOutput();
         int millis = parked.timeoutMillis(0);
         port.detach(this);
-        Thread.ofVirtual().name("sql-parked").start(() -> resumeAtInput(parked, millis));
+        Threads.virtual("sql-parked").start(() -> resumeAtInput(parked, millis));
         isParked = true;
     }
 
@@ -310,8 +311,7 @@ final class PgConnection implements Runnable {
         long millis = session.settings().number("client_connection_check_interval");
         if (millis > 0 && now - checked >= TimeUnit.MILLISECONDS.toNanos(millis)) {
             checked = now;
-            Thread.ofVirtual()
-                    .name("sql-check")
+            Threads.virtual("sql-check")
                     .start(() -> {
                         if (incoming.isGone()) {
                             session.terminate();
@@ -332,7 +332,7 @@ final class PgConnection implements Runnable {
     /// Sends notifications and changed settings to an idle client at once, on a new thread that may
     /// block until the client reads. Any thread.
     void notifyLater() {
-        Thread.ofVirtual().name("sql-notify").start(this::notifyNow);
+        Threads.virtual("sql-notify").start(this::notifyNow);
     }
 
     private void notifyNow() {
@@ -376,8 +376,7 @@ final class PgConnection implements Runnable {
 
     /// Ends the connection for a shutdown: now if it is idle, otherwise after its transaction.
     void endWhenIdle() {
-        Thread.ofVirtual()
-                .name("sql-leave")
+        Threads.virtual("sql-leave")
                 .start(() -> {
                     // Free only while the connection waits for the client.
                     writing.lock();

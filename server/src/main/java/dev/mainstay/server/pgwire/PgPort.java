@@ -12,6 +12,7 @@ import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.session.client.Login;
 import dev.mainstay.sql.session.client.SessionClient;
 import dev.mainstay.support.Deadline;
+import dev.mainstay.support.Threads;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -122,7 +123,6 @@ public final class PgPort implements AutoCloseable {
     ///
     /// @param needsTls the addresses whose clients must use TLS
     public record AuthConfig(AccessControl access, Predicate<InetAddress> needsTls) {
-
         static final AuthConfig PLAIN =
                 new AuthConfig(AccessControl.of(Authenticators.LOCAL), _ -> false);
     }
@@ -146,7 +146,7 @@ public final class PgPort implements AutoCloseable {
                         auth,
                         work -> SqlThreads.execute("sql-session", work));
         sessions.log.sendTo(opened.journal::write);
-        Thread.ofPlatform().name("sql-accept").daemon().start(opened::accept);
+        Threads.platform("sql-accept").start(opened::accept);
         return opened;
     }
 
@@ -166,7 +166,7 @@ public final class PgPort implements AutoCloseable {
         return server.getLocalPort();
     }
 
-    private void accept() {
+    private void accept() throws InterruptedException {
         while (!server.isClosed()) {
             try {
                 var socket = server.accept();
@@ -180,9 +180,6 @@ public final class PgPort implements AutoCloseable {
                 } else {
                     socket.close();
                 }
-            } catch (InterruptedException _) {
-                Thread.currentThread().interrupt();
-                return;
             } catch (IOException e) {
                 if (!server.isClosed() && warnings.isDue()) {
                     LOG.warn("a SQL client could not connect: {}", e.toString());

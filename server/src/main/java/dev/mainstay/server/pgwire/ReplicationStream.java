@@ -3,6 +3,7 @@ package dev.mainstay.server.pgwire;
 import dev.mainstay.sql.copy.ByteSlices;
 import dev.mainstay.sql.decode.CopyBoth;
 import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.support.Threads;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -67,8 +68,7 @@ final class ReplicationStream implements CopyBoth {
     void checkStalled(long now) {
         if (waiting.nanos() > CHECK_NANOS && now - checkedNanos > CHECK_NANOS) {
             checkedNanos = now;
-            Thread.ofVirtual()
-                    .name("sql-check")
+            Threads.virtual("sql-check")
                     .start(() -> {
                         if (incoming.isGone()
                                 || (timeoutNanos > 0

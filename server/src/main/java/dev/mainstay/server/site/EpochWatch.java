@@ -1,8 +1,8 @@
 package dev.mainstay.server.site;
 
-import dev.mainstay.server.archive.folder.ClaimCall;
 import dev.mainstay.server.archive.folder.EpochClaim;
 import dev.mainstay.server.archive.folder.EpochClaims;
+import dev.mainstay.support.BoundedCall;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -27,7 +27,7 @@ public final class EpochWatch {
     private final SiteNode node;
 
     /// The last call. No other begins while it hangs.
-    private @Nullable ClaimCall<Optional<EpochClaim>> call;
+    private @Nullable BoundedCall<Optional<EpochClaim>> call;
 
     /// Volatile: written by [#check].
     private volatile List<String> reasons = List.of();
@@ -53,7 +53,7 @@ public final class EpochWatch {
     /// Makes this node refuse writes if it finds a successor. [SiteWatch] then stores the fence.
     public void check() {
         if (node.pulled == null) {
-            check(ClaimCall.TIMEOUT);
+            check(EpochClaims.TIMEOUT);
         } else if (call == null && node.gateway.isStandbyCluster()) {
             // The first use of S3 in a process takes seconds. A promotion would spend them on its
             // claim, and each node again before it opens its ports, while no site takes writes.

@@ -176,7 +176,7 @@ final class Fencing {
                 });
         try {
             if (call != null) {
-                var _ = call.await();
+                var _ = call.await(EpochClaims.TIMEOUT);
             }
         } catch (EpochClaims.TakenException e) {
             if (!reclaims) {
@@ -212,7 +212,7 @@ final class Fencing {
                 });
         try {
             if (call != null) {
-                var _ = call.await();
+                var _ = call.await(EpochClaims.TIMEOUT);
             }
         } catch (IOException e) {
             throw SiteNode.refusal(

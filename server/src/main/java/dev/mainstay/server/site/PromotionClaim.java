@@ -3,7 +3,6 @@ package dev.mainstay.server.site;
 import com.google.common.hash.Hashing;
 import dev.mainstay.consensus.LogOperationException;
 import dev.mainstay.consensus.Membership;
-import dev.mainstay.server.archive.folder.ClaimCall;
 import dev.mainstay.server.archive.folder.EpochClaim;
 import dev.mainstay.server.archive.folder.EpochClaims;
 import dev.mainstay.server.archive.folder.EpochClaims.YieldTo;
@@ -46,7 +45,7 @@ record PromotionClaim(EpochClaim claim, boolean isStored, String failure) {
         var unforced = isPlanned ? YieldTo.CLAIMS : YieldTo.ANY_SUCCESSOR;
         // If the archive can only be read, the epoch must still be above the claims there.
         var next = new AtomicReference<>(wanted);
-        ClaimCall.Work<EpochClaim> work =
+        EpochClaims.Work<EpochClaim> work =
                 claims -> {
                     var found = claims.findNext(wanted, isForced ? YieldTo.NOBODY : unforced);
                     // The claim of an earlier attempt may have a lower term.
@@ -59,7 +58,7 @@ record PromotionClaim(EpochClaim claim, boolean isStored, String failure) {
         }
         var failure = "";
         try {
-            var _ = call.await();
+            var _ = call.await(EpochClaims.TIMEOUT);
         } catch (EpochClaims.TakenException e) {
             throw SiteNode.refusal(
                     "%s, so this site stays a standby: %s. To fence that cluster instead: mainstay site promote --force"

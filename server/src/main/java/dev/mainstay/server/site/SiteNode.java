@@ -8,7 +8,7 @@ import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.Membership;
 import dev.mainstay.consensus.ReplicatedLog;
 import dev.mainstay.server.admin.TextCalls;
-import dev.mainstay.server.archive.folder.ClaimCall;
+import dev.mainstay.server.archive.folder.EpochClaims;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.follow.ArchiveSource;
 import dev.mainstay.server.follow.Following;
@@ -19,6 +19,7 @@ import dev.mainstay.server.gateway.GroupGateway;
 import dev.mainstay.server.gateway.StandbyAddresses;
 import dev.mainstay.server.group.ArchiveFork;
 import dev.mainstay.server.group.Epochs;
+import dev.mainstay.support.BoundedCall;
 import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -135,7 +136,7 @@ public final class SiteNode {
     }
 
     /// Starts a call to the claims in this cluster's archive; null if it has none.
-    <T> @Nullable ClaimCall<T> callClaims(ClaimCall.Work<T> work) {
+    <T> @Nullable BoundedCall<T> callClaims(EpochClaims.Work<T> work) {
         var following = pulled == null ? null : pulled.file().get();
         try (var view = gateway.store().openReadView()) {
             var url =
@@ -144,7 +145,7 @@ public final class SiteNode {
                             : ArchiveFork.url(view);
             return url.isEmpty()
                     ? null
-                    : new ClaimCall<>(url, config.archive(), cluster, Epochs.of(view), work);
+                    : EpochClaims.call(url, config.archive(), cluster, Epochs.of(view), work);
         }
     }
 

@@ -7,6 +7,7 @@ import dev.mainstay.server.group.Epochs;
 import dev.mainstay.server.group.SettingCache;
 import dev.mainstay.server.site.SuccessorNotice.Question;
 import dev.mainstay.server.transport.NoticeRequest;
+import dev.mainstay.support.Threads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -101,7 +102,7 @@ final class SuccessorSearch {
                                                         .ifPresent(answer ->
                                                                 first.complete(
                                                                         Optional.of(answer))),
-                                        Thread::startVirtualThread))
+                                        Threads.virtual("successor-search")))
                         .toArray(CompletableFuture<?>[]::new);
         var _ =
                 CompletableFuture.allOf(all)

@@ -43,6 +43,7 @@ import dev.mainstay.sql.spill.TempDirectory;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.txn.store.Recency;
 import dev.mainstay.support.Deadline;
+import dev.mainstay.support.Threads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -329,8 +330,8 @@ public final class SqlServer implements AutoCloseable {
     }
 
     /// See [SqlWarmup#run].
-    public void warmUp(BooleanSupplier isStopping) {
-        SqlWarmup.run(sessions, isStopping);
+    public void warmUp() {
+        SqlWarmup.run(sessions);
     }
 
     /// Closes connections whose client certificate is no longer trusted.
@@ -345,7 +346,7 @@ public final class SqlServer implements AutoCloseable {
             // A slow leader may need seconds to finish its open transactions and to confirm that it
             // leads. Nobody else could write meanwhile, so it waits only briefly.
             var release = transactions.locks().prepareSwitchover(Duration.ZERO);
-            var proof = Thread.startVirtualThread(this::proveLeadership);
+            var proof = Threads.virtual("sql-leadership").start(this::proveLeadership);
             var _ = Deadline.in(HOLD_BACK).awaitRoundTrip(() -> !proof.isAlive());
             return release;
         }
@@ -358,7 +359,7 @@ public final class SqlServer implements AutoCloseable {
         try {
             transactions.leaderSnapshots().prove();
         } catch (SqlException | IllegalStateException e) {
-            // A node that is stopping may have closed its store.
+            // A node that is stopping may have closed its log.
             LOG.debug("no majority has confirmed the leader before its switchover", e);
         }
     }

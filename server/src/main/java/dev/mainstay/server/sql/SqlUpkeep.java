@@ -312,6 +312,5 @@ final class SqlUpkeep implements AutoCloseable {
     @Override
     public void close() {
         subscriptions.close();
-        sessions.load().close();
     }
 }

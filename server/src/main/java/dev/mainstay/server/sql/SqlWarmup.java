@@ -5,10 +5,10 @@ import dev.mainstay.sql.memory.Containment;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.session.client.DiscardingClient;
 import dev.mainstay.sql.session.startup.InternalSession;
+import dev.mainstay.support.ThreadOwner;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -31,15 +31,16 @@ final class SqlWarmup {
     private SqlWarmup() {}
 
     /// Retries until the statements succeed, which may take seconds while there is no leader.
-    static void run(Sessions sessions, BooleanSupplier isStopping) {
+    static void run(Sessions sessions) {
+        var node = ThreadOwner.current();
         boolean isDone = false;
-        while (!isDone && !isStopping.getAsBoolean()) {
+        while (!isDone && !node.isStopping()) {
             try {
-                Containment.run(() -> run(sessions));
+                Containment.run(() -> runStatements(sessions));
                 isDone = true;
             } catch (SqlException e) {
                 // A bug would only repeat itself. Clients' statements may work all the same.
-                isDone = e.getCause() != null && !isStopping.getAsBoolean();
+                isDone = e.getCause() != null && !node.isStopping();
                 LOG.atLevel(isDone ? Level.ERROR : Level.DEBUG)
                         .setCause(e)
                         .log("the warm-up has failed");
@@ -50,7 +51,7 @@ final class SqlWarmup {
         }
     }
 
-    private static void run(Sessions sessions) {
+    private static void runStatements(Sessions sessions) {
         var client =
                 new DiscardingClient() {
                     @Override

@@ -6,9 +6,10 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.error.WaitEvent;
 import dev.mainstay.sql.service.Publishers;
+import dev.mainstay.support.Threads;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 
 /// Serves the requests of DDL to a publisher. Each request runs on a thread of its own, so that the
@@ -71,19 +72,16 @@ public final class JdbcPublishers implements Publishers {
     }
 
     private static <T> T await(Supplier<T> request) {
-        var answer = CompletableFuture.supplyAsync(request, Thread::startVirtualThread);
+        var answer = CompletableFuture.supplyAsync(request, Threads.virtual("publisher"));
         boolean isAbandoned = true;
         try {
             var _ = ClusterWait.withoutDeadline(WaitEvent.EXTERNAL_REPLY).untilDone(answer);
             isAbandoned = false;
-            return answer.get();
-        } catch (ExecutionException e) {
+            return answer.join();
+        } catch (CompletionException e) {
             throw e.getCause() instanceof SqlException failure
                     ? failure
                     : new IllegalStateException(e);
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw SubscriptionWorker.stopped();
         } finally {
             if (isAbandoned) {
                 var _ =

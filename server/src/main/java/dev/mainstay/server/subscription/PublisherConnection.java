@@ -7,6 +7,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.Publishers;
 import dev.mainstay.support.LsnText;
+import dev.mainstay.support.Threads;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -385,11 +386,12 @@ WHERE coalesce(wait_event, '') NOT IN ('ClientRead', 'ClientWrite') AND pid =
         }
         // A publisher that waits for a lock or for other transactions does not notice a closed
         // socket.
-        var cancel = Thread.startVirtualThread(this::cancel);
-        Thread.startVirtualThread(() -> {
-            Uninterruptibles.joinUninterruptibly(cancel, Duration.ofSeconds(1));
-            abort(connection);
-        });
+        var cancel = Threads.virtual("publisher").start(this::cancel);
+        Threads.virtual("publisher")
+                .start(() -> {
+                    Uninterruptibles.joinUninterruptibly(cancel, Duration.ofSeconds(1));
+                    abort(connection);
+                });
     }
 
     private void cancel() {
@@ -402,7 +404,7 @@ WHERE coalesce(wait_event, '') NOT IN ('ClientRead', 'ClientWrite') AND pid =
 
     private static void abort(Connection connection) {
         try {
-            connection.abort(Thread::startVirtualThread);
+            connection.abort(Threads.virtual("publisher"));
         } catch (SQLException _) {
             // The connection is closed already.
         }

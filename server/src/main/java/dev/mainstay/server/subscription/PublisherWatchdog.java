@@ -1,5 +1,6 @@
 package dev.mainstay.server.subscription;
 
+import dev.mainstay.support.Threads;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -17,16 +18,14 @@ final class PublisherWatchdog implements AutoCloseable {
     /// @param timeoutMillis the least length of a wait about which the publisher is asked; 0 for
     ///   never
     PublisherWatchdog(Supplier<@Nullable PublisherConnection> current, long timeoutMillis) {
-        thread =
-                Thread.ofVirtual()
-                        .name("publisher-watchdog")
-                        .unstarted(() -> run(current, timeoutMillis));
-        if (timeoutMillis > 0) {
-            thread.start();
-        }
+        thread = Threads.virtual("publisher-watchdog").start(() -> run(current, timeoutMillis));
     }
 
-    private static void run(Supplier<@Nullable PublisherConnection> current, long timeoutMillis) {
+    private static void run(Supplier<@Nullable PublisherConnection> current, long timeoutMillis)
+            throws InterruptedException {
+        if (timeoutMillis == 0) {
+            return;
+        }
         try {
             while (true) {
                 var publisher = current.get();
@@ -37,8 +36,6 @@ final class PublisherWatchdog implements AutoCloseable {
                     publisher.close();
                 }
             }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
             // An uncaught exception of the driver would end the node.
             LOG.warn("the publisher is no longer watched", e);

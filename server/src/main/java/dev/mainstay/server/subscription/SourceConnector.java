@@ -4,6 +4,7 @@ import dev.mainstay.sql.catalog.Subscription;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.subscription.ConnInfo;
+import dev.mainstay.support.BoundedCall;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -143,7 +144,9 @@ public final class SourceConnector {
 
     private static Connection connect(String url, Properties properties, String kind)
             throws SQLException {
-        var connection = Objects.requireNonNull(new Driver().connect(url, properties));
+        var connection =
+                Objects.requireNonNull(
+                        BoundedCall.mayHang(() -> new Driver().connect(url, properties)));
         try {
             checkKind(connection, kind);
             connection.setNetworkTimeout(Runnable::run, 0);

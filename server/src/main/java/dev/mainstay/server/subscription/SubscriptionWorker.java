@@ -127,7 +127,7 @@ final class SubscriptionWorker {
         } catch (SqlException e) {
             LOG.debug("the worker of {} is started again later: {}", subscription, e.getMessage());
         } catch (InterruptedException | RuntimeException | Error e) {
-            // The store closes under a running worker when the node stops.
+            // A node that stops interrupts a running worker.
             if (!isStopped()) {
                 LOG.warn("the worker of {} has failed, and is started again", subscription, e);
             }
@@ -188,7 +188,6 @@ final class SubscriptionWorker {
                         () -> !isStopped() && goesOn.getAsBoolean(),
                         () -> noteWorking(local, isComplete));
             } catch (SqlException e) {
-
                 barrierLsn = loop.failedLsn() == 0 ? barrierLsn : loop.failedLsn();
                 if (!loop.hasLostBatch() || isTransient(e)) {
                     throw e;

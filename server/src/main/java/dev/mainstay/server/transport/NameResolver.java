@@ -2,6 +2,7 @@ package dev.mainstay.server.transport;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import dev.mainstay.support.BoundedCall;
 import dev.mainstay.support.Deadline;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -90,7 +91,8 @@ public final class NameResolver implements InetAddressResolver {
     }
 
     private List<InetAddress> ask(Question question) throws UnknownHostException {
-        return system.lookupByName(question.host, LookupPolicy.of(question.policy)).toList();
+        var policy = LookupPolicy.of(question.policy);
+        return BoundedCall.mayHang(() -> system.lookupByName(question.host, policy).toList());
     }
 
     /// A name that has had addresses. At most one thread at a time looks it up again.

@@ -1,6 +1,8 @@
 package dev.mainstay.server.transport;
 
 import dev.mainstay.server.gateway.GroupGateway;
+import dev.mainstay.support.ThreadOwner;
+import dev.mainstay.support.Threads;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -18,28 +20,21 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// The event loop, the storage threads, the timer and the upkeep threads of a node.
+/// The event loop, the storage threads and the timer of a node, and the owner of all its threads.
 public final class NodeThreads {
 
-    private static final Logger LOG = LoggerFactory.getLogger(NodeThreads.class);
     private static final int STORAGE_QUEUE_MAX = 10_000;
-    private static final int READS_SECONDS_MAX = 5;
 
     /// Each thread may hold a response of 64 MB.
     private static final int STORAGE_THREADS_MAX = 4;
 
+    private final ThreadOwner owner = new ThreadOwner();
     private final EventLoopGroup loops;
     private final EventLoop loop;
     private final ExecutorService storage;
-    private final ScheduledThreadPoolExecutor timer;
-    private volatile boolean isStopping; // volatile: written by the stopping thread
+    private final ScheduledExecutorService timer;
 
     public NodeThreads() {
         loops =
@@ -53,25 +48,18 @@ public final class NodeThreads {
         loop = loops.next();
         int storageThreads =
                 Math.min(Runtime.getRuntime().availableProcessors(), STORAGE_THREADS_MAX);
-        storage =
-                new ThreadPoolExecutor(
-                        storageThreads,
-                        storageThreads,
-                        0,
-                        TimeUnit.SECONDS,
-                        new ArrayBlockingQueue<>(STORAGE_QUEUE_MAX),
-                        named("storage"));
-        timer = new ScheduledThreadPoolExecutor(1, named("timer"));
-        timer.setRemoveOnCancelPolicy(true);
-        // A stopped timer drops new tasks as it drops queued ones. A caller cannot avoid that case,
-        // because the node may stop right after the caller has checked that it runs.
-        timer.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
-        timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-        timer.setContinueExistingPeriodicTasksAfterShutdownPolicy(false);
+        try (var _ = owner.bind()) {
+            storage =
+                    Threads.platform("storage")
+                            .pool(storageThreads, new ArrayBlockingQueue<>(STORAGE_QUEUE_MAX));
+            timer = Threads.platform("timer").timer();
+            // The event loop's thread starts now, and so inherits the owner.
+            loop.execute(() -> {});
+        }
     }
 
-    private static ThreadFactory named(String name) {
-        return Thread.ofPlatform().daemon().name(name + "-", 0).factory();
+    public ThreadOwner owner() {
+        return owner;
     }
 
     EventLoopGroup loops() {
@@ -103,59 +91,26 @@ public final class NodeThreads {
     }
 
     /// Runs a task in 10 seconds on a new thread, where it may block: closing a store flushes it.
-    /// Does nothing if the node is stopping.
     public void later(Runnable run) {
-        if (!isStopping) {
-            var _ = timer.schedule(() -> upkeep(run), 10, TimeUnit.SECONDS);
-        }
-    }
-
-    private void upkeep(Runnable run) {
-        Thread.ofPlatform()
-                .daemon()
-                .name("upkeep")
-                .start(() -> {
-                    try {
-                        run.run();
-                    } catch (RuntimeException e) {
-                        if (!isStopping) {
-                            throw e;
-                        }
-                        LOG.debug("what it needed was closed already", e);
-                    }
-                });
-    }
-
-    /// Marks the node as stopping. Upkeep tasks may fail from now on, because their resources are
-    /// closed.
-    public void markStopping() {
-        isStopping = true;
-    }
-
-    public boolean isStopping() {
-        return isStopping;
-    }
-
-    /// Drops the queued reads and waits for the running ones. Call it before closing the store.
-    public void closeStorage() {
-        storage.shutdownNow();
-        try {
-            if (!storage.awaitTermination(READS_SECONDS_MAX, TimeUnit.SECONDS)) {
-                LOG.warn("reads are still under way");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        var _ =
+                timer.schedule(
+                        () -> Threads.platform("upkeep").start(run::run), 10, TimeUnit.SECONDS);
     }
 
     public GroupGateway.Threads forGateway() {
         return new GroupGateway.Threads(eventLoop(), storage, timer);
     }
 
+    /// Ends all threads of the node. Call it before closing the store.
+    ///
+    /// @throws IllegalStateException if a thread does not end. The store must then stay open
     public void close() {
-        timer.shutdownNow();
-        // An interrupted job may still be starting a call. A loop that has ended would throw at
-        // that job, and so end a process that only changes its role.
-        var _ = loops.shutdownGracefully(2, 5, TimeUnit.SECONDS);
+        // The event loop ends last, because an interrupted gRPC call waits for it.
+        owner.join();
+        if (!loops.shutdownGracefully(0, 5, TimeUnit.SECONDS)
+                .awaitUninterruptibly(30, TimeUnit.SECONDS)) {
+            throw new IllegalStateException("the event loop does not end");
+        }
+        owner.close();
     }
 }

@@ -42,15 +42,15 @@ public final class IdleWarmup implements AutoCloseable {
     /// After the time of so many pauses without a burst, the warm-up counts as stalled.
     private static final int STALL_PAUSES = 600;
 
-    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
-
     private final Limits limits;
     private final Signals signals;
     private final Path unused;
     private final CountDownLatch closed = new CountDownLatch(1);
-    private final Thread thread = SqlThreads.unstarted("warmup", this::runOrWarn);
 
     private final AtomicInteger transactions = new AtomicInteger();
+
+    /// Volatile: written at the start, and by the warm-up's thread at its end.
+    private volatile boolean isRunning;
 
     /// Volatile: written by any thread of the scratch node.
     private volatile @Nullable Throwable failure;
@@ -63,7 +63,6 @@ public final class IdleWarmup implements AutoCloseable {
     /// @param total the limit on the time of all bursts together
     record Limits(
             int transactions, Duration delay, Duration pause, Duration burst, Duration total) {
-
         /// The second compiler takes a method after 21,000 calls, and later while it is busy. The
         /// delay spares the processes that live only for a moment.
         static final Limits DEFAULT =
@@ -122,7 +121,8 @@ public final class IdleWarmup implements AutoCloseable {
 
     public void start() {
         advancedNanos = System.nanoTime();
-        thread.start();
+        isRunning = true;
+        SqlThreads.unstarted("warmup", this::runOrWarn).start();
     }
 
     /// Returns how many transactions have run so far.
@@ -131,7 +131,7 @@ public final class IdleWarmup implements AutoCloseable {
     }
 
     public boolean isRunning() {
-        return thread.isAlive();
+        return isRunning;
     }
 
     /// Returns whether it is worth waiting for the end. A busy machine may never allow a burst.
@@ -152,6 +152,7 @@ public final class IdleWarmup implements AutoCloseable {
         if (failure != null && closed.getCount() > 0) {
             LOG.warn("the warm-up has failed, so the first transactions are slower", failure);
         }
+        isRunning = false;
     }
 
     private void run() throws IOException, InterruptedException {
@@ -211,14 +212,9 @@ public final class IdleWarmup implements AutoCloseable {
         return !closed.await(time.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    /// Ends the warm-up, and waits briefly until it has freed its store.
+    /// Tells the warm-up to end.
     @Override
     public void close() {
         closed.countDown();
-        try {
-            thread.join(CLOSE_TIMEOUT.toMillis());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 }

@@ -75,6 +75,7 @@ final class ScratchNode implements AutoCloseable {
     /// @param unused a path at which there is no file, and none will be made
     /// @param failed hears of the failures on other threads that would halt a real node
     ScratchNode(Path unused, Consumer<Throwable> failed) throws IOException, InterruptedException {
+        closers.push(threads.owner().bind()::close);
         closers.push(threads::close);
         try {
             threads.timer().execute(MutedThreads::muteCurrent);
@@ -100,7 +101,8 @@ final class ScratchNode implements AutoCloseable {
                         threads::later,
                         new LogHolds(TIMEOUT));
         closers.push(machine::close);
-        closers.push(threads::closeStorage);
+        // The threads end before the store.
+        closers.push(threads::close);
         var log = new ScratchLog(machine, gateway.clock(), failed);
         closers.push(log::close);
         closers.push(gateway::stop);
@@ -200,7 +202,7 @@ final class ScratchNode implements AutoCloseable {
 
     @Override
     public void close() {
-        threads.markStopping();
+        threads.owner().markStopping();
         while (!closers.isEmpty()) {
             closers.pop().run();
         }

@@ -47,7 +47,6 @@ public final class LiveMember implements LocalGroup.Crew {
             long outcomes,
             Duration requestTimeout,
             Duration oldStoresClose) {
-
         static final Fittings USUAL =
                 new Fittings(
                         Duration.ofHours(1),
@@ -187,7 +186,7 @@ public final class LiveMember implements LocalGroup.Crew {
         timer.shutdownNow();
         storage.shutdownNow();
         loop.close();
-        remoteSessions.close();
+
         machine.close();
     }
 

@@ -13,7 +13,6 @@ class NodeThreadsTest {
     void theTimerOfAStoppedNode_dropsNewTasks() throws Exception {
         var threads = new NodeThreads();
         var hasRun = new AtomicBoolean();
-        threads.closeStorage();
         threads.close();
 
         var _ = threads.timer().schedule(() -> hasRun.set(true), 0, TimeUnit.SECONDS);

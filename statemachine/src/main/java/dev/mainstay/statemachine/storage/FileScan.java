@@ -3,6 +3,7 @@ package dev.mainstay.statemachine.storage;
 import dev.mainstay.statemachine.storage.sst.SstScan;
 import dev.mainstay.statemachine.storage.sst.SstScan.Row;
 import dev.mainstay.statemachine.tuning.Thresholds;
+import dev.mainstay.support.ThreadOwner;
 import java.io.IOException;
 import java.util.Iterator;
 import java.util.List;
@@ -64,6 +65,7 @@ final class FileScan implements ByteCursor {
 
     @Override
     public boolean next() {
+        ThreadOwner.check();
         if (files == null && isAtRow && rows.storedRows() >= nextAttempt) {
             openFiles(EmptyRanges.successor(rows.key()));
         }

@@ -1,5 +1,6 @@
 package dev.mainstay.statemachine.storage;
 
+import dev.mainstay.support.Threads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -15,20 +16,9 @@ final class ParallelReads implements AutoCloseable {
     private static final int THREADS_MAX = 32;
     private static final int QUEUED_MAX = 1_024;
     private static final int CLOSE_SECONDS_MAX = 10;
-    private static final int IDLE_SECONDS_MAX = 10;
 
     private final ThreadPoolExecutor threads =
-            new ThreadPoolExecutor(
-                    THREADS_MAX,
-                    THREADS_MAX,
-                    IDLE_SECONDS_MAX,
-                    TimeUnit.SECONDS,
-                    new LinkedBlockingQueue<>(),
-                    Thread.ofPlatform().daemon().name("prefetch-", 0).factory());
-
-    ParallelReads() {
-        threads.allowCoreThreadTimeOut(true);
-    }
+            Threads.platform("prefetch").pool(THREADS_MAX, new LinkedBlockingQueue<>());
 
     /// Runs all `reads` and waits for them.
     void run(List<Runnable> reads) {

@@ -1,6 +1,7 @@
 package dev.mainstay.statemachine.storage;
 
 import dev.mainstay.statemachine.tuning.Thresholds;
+import dev.mainstay.support.ThreadOwner;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.PerfLevel;
@@ -222,6 +223,7 @@ final class RocksCursor implements ByteCursor {
     }
 
     private void step() {
+        ThreadOwner.check();
         if (bytes == null && ++steps == LONG_SCAN_STEPS && !reader.bypassesCaches()) {
             bytes = new IteratorBytes(iterator);
             // Nobody reads RocksDB's counters of this thread, which cost a tenth of a step.
@@ -276,7 +278,6 @@ final class RocksCursor implements ByteCursor {
 
     /// The bounds of a scan, as private copies. A null `to` means no upper bound.
     private record Range(byte[] from, byte @Nullable [] to) {
-
         Range {
             from = from.clone();
             to = to == null ? null : to.clone();

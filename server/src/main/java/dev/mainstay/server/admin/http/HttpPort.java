@@ -20,13 +20,12 @@ import dev.mainstay.server.security.Tls;
 import dev.mainstay.server.telemetry.FileHandles;
 import dev.mainstay.server.telemetry.Metrics;
 import dev.mainstay.server.transport.NameResolver;
+import dev.mainstay.support.Threads;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,8 +43,7 @@ public final class HttpPort implements AutoCloseable {
     private static final String SECONDS_MAX = "10";
 
     private final HttpServer server;
-    private final ExecutorService threads =
-            Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("http-", 0).factory());
+    private final Threads threads = Threads.virtual("http");
     private final Gateway gateway;
     private final Metrics metrics;
     private final StatusPages pages;
@@ -246,6 +244,5 @@ public final class HttpPort implements AutoCloseable {
     @Override
     public void close() {
         server.stop(0);
-        threads.shutdownNow();
     }
 }

@@ -1,8 +1,12 @@
 package dev.mainstay.server.archive.folder;
 
+import dev.mainstay.consensus.ThreadPriority;
 import dev.mainstay.server.archive.store.ArchiveFiles;
+import dev.mainstay.server.config.ArchiveAccess;
 import dev.mainstay.server.group.Epochs;
+import dev.mainstay.support.BoundedCall;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -15,6 +19,9 @@ import java.util.Optional;
 /// Each [EpochClaim] is made by a conditional create, and is never changed or pruned. So a number
 /// has one holder, and the highest claim says who may write.
 public record EpochClaims(ArchiveFiles files, long cluster, Epochs own) {
+
+    /// How long to wait for a [#call].
+    public static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private static final String FOLDER = "epochs";
 
@@ -41,6 +48,26 @@ public record EpochClaims(ArchiveFiles files, long cluster, Epochs own) {
         public String withAdvice() {
             return getMessage() + ". " + advice;
         }
+    }
+
+    /// One use of the claims.
+    public interface Work<T> {
+        T run(EpochClaims claims) throws IOException;
+    }
+
+    /// Starts work on a thread of its own, because the archive may have been lost with its site.
+    public static <T> BoundedCall<T> call(
+            String url, ArchiveAccess access, long cluster, Epochs own, Work<T> work) {
+        return BoundedCall.start(
+                url,
+                () -> {
+                    // A promotion and a node's start wait for this while clients retry their
+                    // logins.
+                    ThreadPriority.tryRaise();
+                    try (var files = ArchiveFiles.open(url, access)) {
+                        return work.run(new EpochClaims(files, cluster, own));
+                    }
+                });
     }
 
     private TakenException takenBy(EpochClaim claim) {

@@ -7,6 +7,7 @@ import com.google.common.hash.Funnels;
 import com.google.common.hash.Hashing;
 import dev.mainstay.server.config.ArchiveAccess;
 import dev.mainstay.sql.setting.ArchiveUrl;
+import dev.mainstay.support.BoundedCall;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.File;
@@ -17,12 +18,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /// The files of an archive: compressed with Zstandard, checksummed, and encrypted if the node has a
@@ -40,11 +43,17 @@ public final class ArchiveFiles implements AutoCloseable {
     /// So many of a hash's 64 digits depend only on the content.
     private static final int CONTENT_DIGITS = 48;
 
-    private static final int MOUNT_TIMEOUT_SECONDS = 30;
+    private static final Duration MOUNT_TIMEOUT = Duration.ofSeconds(30);
+
+    /// The last read that has timed out, by directory. While it hangs, further reads fail at once,
+    /// and so a dead mount keeps only a few threads.
+    private static final Map<String, Future<?>> OVERDUE = new ConcurrentHashMap<>();
 
     private final ArchiveUrl url;
     private final ObjectStore store;
     private final @Nullable ArchiveKey key;
+    private final @Nullable Duration timeout;
+    private final AtomicBoolean hasListingAdvanced = new AtomicBoolean();
     private final Map<String, ArchiveKey> keysByFolder = new ConcurrentHashMap<>();
 
     /// Produces the bytes of a file.
@@ -61,25 +70,30 @@ public final class ArchiveFiles implements AutoCloseable {
         }
     }
 
-    private ArchiveFiles(ArchiveUrl url, ObjectStore store, @Nullable ArchiveKey key) {
+    private ArchiveFiles(
+            ArchiveUrl url,
+            ObjectStore store,
+            @Nullable ArchiveKey key,
+            @Nullable Duration timeout) {
         this.url = url;
         this.store = store;
         this.key = key;
+        this.timeout = isDirectory() ? timeout : null;
     }
 
     /// Prepares the access to an archive, without contacting it.
     public static ArchiveFiles open(String url, ArchiveAccess access) throws IOException {
-        return open(url, access, DirectoryStore::new);
+        return open(url, access, null);
     }
 
-    /// Like [#open], and a directory's reads fail if its mount hangs.
+    /// Like [#open], and a directory's reads time out, as those of S3 do. A standby's archive may
+    /// be lost with the primary's site, but the standby's threads are needed for the promotion.
     public static ArchiveFiles openWithTimeout(String url, ArchiveAccess access)
             throws IOException {
-        return open(url, access, root -> new TimedDirectoryStore(root, MOUNT_TIMEOUT_SECONDS));
+        return open(url, access, MOUNT_TIMEOUT);
     }
 
-    private static ArchiveFiles open(
-            String url, ArchiveAccess access, Function<Path, ObjectStore> directory)
+    static ArchiveFiles open(String url, ArchiveAccess access, @Nullable Duration timeout)
             throws IOException {
         ArchiveUrl parsed;
         try {
@@ -89,11 +103,42 @@ public final class ArchiveFiles implements AutoCloseable {
         }
         loadCompression();
         var key = access.keyFile() == null ? null : ArchiveKey.read(access.keyFile());
+        var bucket = parsed.bucket();
         var store =
-                parsed.bucket() == null
-                        ? directory.apply(Path.of(parsed.path()))
-                        : S3Store.open(parsed.bucket(), parsed.path(), access, System.getenv());
-        return new ArchiveFiles(parsed, store, key);
+                bucket == null
+                        ? new DirectoryStore(Path.of(parsed.path()))
+                        : BoundedCall.mayHang(
+                                () -> S3Store.open(bucket, parsed.path(), access, System.getenv()));
+        return new ArchiveFiles(parsed, store, key, timeout);
+    }
+
+    /// Makes a call that reads the archive. After a failure, the call may still fill its buffer.
+    <T> T call(BoundedCall.External<T, IOException> read) throws IOException {
+        if (timeout == null) {
+            return BoundedCall.mayHang(read);
+        }
+        var directory = "the directory " + url.path();
+        if (OVERDUE.computeIfPresent(directory, (_, call) -> call.isDone() ? null : call) == null) {
+            var call = BoundedCall.start(directory, () -> BoundedCall.mayHang(read));
+            do {
+                if (call.awaitDone(timeout)) {
+                    return call.await(timeout);
+                }
+            } while (hasListingAdvanced.getAndSet(false));
+            OVERDUE.put(directory, call);
+        }
+        throw new IOException(directory + " does not answer");
+    }
+
+    /// Closes a file that was read. Closing waits for a read that hangs, so another thread does it.
+    void release(InputStream file) {
+        var _ =
+                BoundedCall.start(
+                        url(),
+                        () -> {
+                            BoundedCall.runMayHang(file::close);
+                            return file;
+                        });
     }
 
     /// Loads Zstandard's native library, from the data directory if the temporary one is noexec.
@@ -136,15 +181,14 @@ public final class ArchiveFiles implements AutoCloseable {
     ///
     /// @param data the node's data directory
     public String risk(Path data) throws IOException {
-        return store.risk(data);
+        return BoundedCall.mayHang(() -> store.risk(data));
     }
 
     /// Writes a file durably. Readers see all of the file or nothing. The first file of a top
     /// folder must be directly in that folder, as the [#MARKER] is.
     public void write(String name, Content content) throws IOException {
         var folderKey = keyFor(name);
-        store.put(
-                name,
+        Content encoded =
                 stored -> {
                     var chunks = new ChunkOutput(stored, folderKey, name);
                     try (var out =
@@ -155,20 +199,24 @@ public final class ArchiveFiles implements AutoCloseable {
                         content.writeTo(out);
                     }
                     chunks.finish();
-                });
+                };
+        BoundedCall.runMayHang(() -> store.put(name, encoded));
     }
 
     /// Writes a line of text as a file, unless the file exists. The text is not encrypted, so it
     /// stays readable when the key changes.
     public void createText(String name, String text) throws IOException {
-        store.putIfAbsent(name, text.getBytes(StandardCharsets.UTF_8));
+        BoundedCall.runMayHang(
+                () -> store.putIfAbsent(name, text.getBytes(StandardCharsets.UTF_8)));
     }
 
     /// Reads a file of [#createText].
     public String readText(String name) throws IOException {
-        try (var in = store.get(name)) {
-            return new String(in.readNBytes(BUFFER_BYTES), StandardCharsets.UTF_8);
-        }
+        return call(() -> {
+            try (var in = store.get(name)) {
+                return new String(in.readNBytes(BUFFER_BYTES), StandardCharsets.UTF_8);
+            }
+        });
     }
 
     /// Returns the key for writing a file: the form of the key that its top folder's marker has.
@@ -215,11 +263,11 @@ public final class ArchiveFiles implements AutoCloseable {
     }
 
     private ChunkInput chunks(String name, TransferMonitor monitor) throws IOException {
-        var stored = store.get(name);
+        var stored = call(() -> store.get(name));
         try {
-            return new ChunkInput(stored, key, name, url(name), monitor);
+            return new ChunkInput(this, stored, key, name, monitor);
         } catch (IOException e) {
-            stored.close();
+            release(stored);
             throw e;
         }
     }
@@ -251,27 +299,30 @@ public final class ArchiveFiles implements AutoCloseable {
 
     /// Returns the stored sizes of a folder's files whose names sort after `after`, in order.
     public Map<String, Long> list(String folder, String after) throws IOException {
-        return store.list(folder, after);
+        return call(() ->
+                store instanceof DirectoryStore directory
+                        ? directory.list(folder, after, () -> hasListingAdvanced.set(true))
+                        : store.list(folder, after));
     }
 
     /// Returns the names of the top folders, and throws if the archive does not exist.
     public List<String> folders() throws IOException {
-        return store.folders();
+        return call(store::folders);
     }
 
     /// Deletes a file, if it exists.
     public void delete(String name) throws IOException {
-        store.delete(name);
+        BoundedCall.runMayHang(() -> store.delete(name));
     }
 
     /// Removes a top folder whose files have been deleted.
     public void deleteEmptyFolder(String folder) throws IOException {
-        store.deleteEmptyFolder(folder);
+        BoundedCall.runMayHang(() -> store.deleteEmptyFolder(folder));
     }
 
     /// Deletes what writers that died more than a day ago have left below a top folder.
     public void deleteUnfinished(String folder) throws IOException {
-        store.deleteUnfinished(folder);
+        BoundedCall.runMayHang(() -> store.deleteUnfinished(folder));
     }
 
     @Override

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads what [ChunkOutput] wrote, and hands out no byte before its chunk is verified.
 final class ChunkInput extends InputStream {
+    private final ArchiveFiles files;
     private final InputStream in;
     private final String url;
     private final TransferMonitor monitor;
@@ -15,16 +16,16 @@ final class ChunkInput extends InputStream {
     private ByteBuffer chunk = ByteBuffer.allocate(0);
     private boolean isLast;
 
-    /// @param url the file's full name, for errors
     ChunkInput(
+            ArchiveFiles files,
             InputStream in,
             @Nullable ArchiveKey key,
             String name,
-            String url,
             TransferMonitor monitor)
             throws IOException {
         this.in = in;
-        this.url = url;
+        this.files = files;
+        this.url = files.url(name);
         this.monitor = monitor;
         var header = ByteBuffer.wrap(take(ChunkOutput.HEADER_BYTES));
         int magic = header.getInt();
@@ -88,7 +89,7 @@ final class ChunkInput extends InputStream {
             throw new DamagedFileException(url, "a checksum does not match");
         }
         isLast = word < 0;
-        if (isLast && in.read() >= 0) {
+        if (isLast && files.call(in::read) >= 0) {
             throw new DamagedFileException(url, "it has bytes after its end");
         }
         chunk = ByteBuffer.wrap(content);
@@ -96,7 +97,7 @@ final class ChunkInput extends InputStream {
 
     private byte[] take(int length) throws IOException {
         var bytes = new byte[length];
-        if (in.readNBytes(bytes, 0, length) < length) {
+        if (files.call(() -> in.readNBytes(bytes, 0, length)) < length) {
             throw new DamagedFileException(url, "it is cut off");
         }
         monitor.transferred(length);
@@ -104,7 +105,7 @@ final class ChunkInput extends InputStream {
     }
 
     @Override
-    public void close() throws IOException {
-        in.close();
+    public void close() {
+        files.release(in);
     }
 }

@@ -25,7 +25,7 @@ import java.util.TreeMap;
 /// A directory that is missing may be mistyped or not mounted, and files written in its place would
 /// be lost with this host. So only a file directly in a top folder creates that folder and the
 /// root, but never the root's parent, and only after [MountTable] has judged the path.
-sealed class DirectoryStore implements ObjectStore permits TimedDirectoryStore {
+final class DirectoryStore implements ObjectStore {
     /// The folder of unfinished files, within each top folder.
     private static final String UNFINISHED = "tmp";
 

@@ -1,6 +1,5 @@
 package dev.mainstay.server.cli.start;
 
-import dev.mainstay.server.archive.folder.ClaimCall;
 import dev.mainstay.server.archive.folder.EpochClaim;
 import dev.mainstay.server.archive.folder.EpochClaims;
 import dev.mainstay.server.archive.folder.EpochClaims.YieldTo;
@@ -14,6 +13,7 @@ import dev.mainstay.server.group.Epoch;
 import dev.mainstay.server.group.Epoch.Cause;
 import dev.mainstay.server.group.Epochs;
 import dev.mainstay.statemachine.mvcc.ReadView;
+import dev.mainstay.support.BoundedCall;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.List;
@@ -129,19 +129,19 @@ public final class IntentOptions {
             }
             try {
                 var claim =
-                        new ClaimCall<>(
+                        EpochClaims.call(
                                         archive,
                                         access,
                                         parent,
                                         own,
                                         claims -> claims.claimNext(wanted, YieldTo.NOBODY))
-                                .await();
+                                .await(EpochClaims.TIMEOUT);
                 Terminal.print("Claimed epoch %d in %s.".formatted(claim.number(), archive));
                 Terminal.print(
                         "The new cluster lacks whatever the old one has committed after these"
                                 + " data.");
                 explainEffect(
-                        new ClaimCall<>(
+                        EpochClaims.call(
                                 archive, access, parent, own, EpochClaims::describeUnfenced));
                 return claim;
             } catch (EpochClaims.TakenException e) {
@@ -163,9 +163,9 @@ public final class IntentOptions {
             }
         }
 
-        private static void explainEffect(ClaimCall<List<String>> call) {
+        private static void explainEffect(BoundedCall<List<String>> call) {
             try {
-                var unfenced = call.await();
+                var unfenced = call.await(EpochClaims.TIMEOUT);
                 unfenced.forEach(Terminal::print);
                 if (unfenced.isEmpty()) {
                     Terminal.print("Old nodes that read this archive fence themselves.");

@@ -9,6 +9,7 @@ import dev.mainstay.server.security.Credentials;
 import dev.mainstay.server.security.Right;
 import dev.mainstay.server.security.ThrottledAudit;
 import dev.mainstay.support.Deadline;
+import dev.mainstay.support.Threads;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
@@ -110,7 +111,7 @@ public final class JsonGateway {
     private void show(String page, String question, Credentials credentials, HttpReply reply) {
         if (Right.ofPage(page) != Right.HEALTH) {
             assert page.equals("/metrics") : page;
-            Thread.startVirtualThread(() -> showMetrics(page, credentials, reply));
+            Threads.virtual("metrics").start(() -> showMetrics(page, credentials, reply));
             return;
         }
         switch (page) {
@@ -124,7 +125,8 @@ public final class JsonGateway {
         }
     }
 
-    private void showMetrics(String page, Credentials credentials, HttpReply reply) {
+    private void showMetrics(String page, Credentials credentials, HttpReply reply)
+            throws InterruptedException {
         try {
             var caller = access.identifyWithPassword(credentials);
             var refusal = access.refusal(caller, Right.ofPage(page));
@@ -140,8 +142,6 @@ public final class JsonGateway {
             }
             var text = metrics.get();
             reply.loop().execute(() -> reply.text(HttpResponseStatus.OK, text));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
             LOG.warn("the metrics cannot be read", e);
             reply.loop().execute(() -> reply.text(HttpResponseStatus.INTERNAL_SERVER_ERROR));
@@ -229,7 +229,6 @@ public final class JsonGateway {
     /// @param isText whether to send plain text, for probes that read only the status; else etcd's
     ///   JSON
     private record Probe(HttpReply reply, boolean isText) {
-
         void answer(Readiness readiness) {
             switch (readiness) {
                 case Readiness.Ready() -> healthy();

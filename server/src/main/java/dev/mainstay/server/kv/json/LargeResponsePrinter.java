@@ -1,6 +1,7 @@
 package dev.mainstay.server.kv.json;
 
 import com.google.protobuf.Message;
+import dev.mainstay.support.Threads;
 import io.netty.buffer.Unpooled;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -32,18 +33,16 @@ record LargeResponsePrinter(
     /// Starts printing. `over` is called on the event loop, with true if the whole message was
     /// written.
     void start(Consumer<Boolean> over) {
-        var _ =
-                Thread.ofVirtual()
-                        .name("json")
-                        .start(() -> {
-                            boolean isWhole = false;
-                            try {
-                                isWhole = print();
-                            } finally {
-                                boolean wasWhole = isWhole;
-                                reply.loop().execute(() -> over.accept(wasWhole));
-                            }
-                        });
+        Threads.virtual("json")
+                .start(() -> {
+                    boolean isWhole = false;
+                    try {
+                        isWhole = print();
+                    } finally {
+                        boolean wasWhole = isWhole;
+                        reply.loop().execute(() -> over.accept(wasWhole));
+                    }
+                });
     }
 
     private boolean print() {

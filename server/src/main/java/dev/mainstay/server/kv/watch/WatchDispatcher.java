@@ -1,5 +1,6 @@
 package dev.mainstay.server.kv.watch;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import dev.mainstay.client.proto.WatchRequest;
 import dev.mainstay.client.proto.WatchResponse;
 import dev.mainstay.server.gateway.Gateway;
@@ -10,6 +11,7 @@ import dev.mainstay.statemachine.feed.FeedCursor;
 import dev.mainstay.statemachine.feed.RevisionChanges;
 import dev.mainstay.statemachine.mvcc.Forks;
 import dev.mainstay.support.Deadline;
+import dev.mainstay.support.Threads;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -69,7 +71,7 @@ final class WatchDispatcher implements Runnable, Feed.Listener, CatchUp.Host {
         ticks = new WatchTimers(this, gateway, settings);
         catchUp = new CatchUp(gateway, this, settings.catchUpsMax());
         dispatched = feed.newest();
-        thread = Thread.ofPlatform().name("watch-dispatcher").daemon().unstarted(this);
+        thread = Threads.platform("watch-dispatcher").unstarted(this::run);
     }
 
     void start() {
@@ -80,17 +82,7 @@ final class WatchDispatcher implements Runnable, Feed.Listener, CatchUp.Host {
     void close() {
         isClosing = true;
         LockSupport.unpark(thread);
-        boolean wasInterrupted = false;
-        while (thread.isAlive()) {
-            try {
-                thread.join();
-            } catch (InterruptedException _) {
-                wasInterrupted = true;
-            }
-        }
-        if (wasInterrupted) {
-            Thread.currentThread().interrupt();
-        }
+        Uninterruptibles.joinUninterruptibly(thread);
     }
 
     /// Ends a new stream if the dispatcher has already stopped.

@@ -5,7 +5,6 @@ import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -141,11 +140,6 @@ final class WatchSender {
     }
 
     private void onEventLoop(Runnable work) {
-        try {
-            eventLoop.execute(work);
-        } catch (RejectedExecutionException _) {
-            // The event loop has stopped: so has the server, and with it all its streams.
-            isScheduled.set(true);
-        }
+        eventLoop.execute(work);
     }
 }

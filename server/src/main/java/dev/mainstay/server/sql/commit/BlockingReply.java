@@ -4,7 +4,6 @@ import dev.mainstay.server.gateway.WakeUp;
 import dev.mainstay.sql.error.ClusterWait;
 import dev.mainstay.sql.error.WaitEvent;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// A single result that any thread delivers to the one thread that waits for it. A blocking queue
@@ -53,17 +52,5 @@ final class BlockingReply<T> implements WakeUp<T> {
     T takeOutcome() {
         var wait = ClusterWait.withoutDeadline(WaitEvent.WAL_WRITE).withGrace();
         return Objects.requireNonNull(poll(wait, () -> {}));
-    }
-
-    void awaitUninterruptibly() {
-
-        boolean isInterrupted = false;
-        while (value == null) {
-            park(TimeUnit.SECONDS.toNanos(1));
-            isInterrupted |= Thread.interrupted();
-        }
-        if (isInterrupted) {
-            Thread.currentThread().interrupt();
-        }
     }
 }

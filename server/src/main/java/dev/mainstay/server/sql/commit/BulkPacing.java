@@ -9,6 +9,7 @@ import dev.mainstay.sql.error.ClusterWait;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.WaitEvent;
 import dev.mainstay.sql.txn.lock.LockOwner;
+import dev.mainstay.support.Threads;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -132,8 +133,7 @@ final class BulkPacing {
         if (isSelf(member.id()) || !asked.add(member.id())) {
             return;
         }
-        Thread.ofVirtual()
-                .name("sql-pacing")
+        Threads.virtual("sql-pacing")
                 .start(() -> {
                     try {
                         reports.put(member.id(), link.progress(member, -1, index, REPORT_MILLIS));

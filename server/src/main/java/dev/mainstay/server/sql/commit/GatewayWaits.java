@@ -15,6 +15,7 @@ import dev.mainstay.sql.txn.LostPositions;
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.support.Deadline;
 import dev.mainstay.support.LsnText;
+import dev.mainstay.support.ThreadOwner;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -102,9 +103,9 @@ final class GatewayWaits {
 
     /// Like [#awaitCaughtUp], but never gives up.
     void catchUp() {
-        var applied = new BlockingReply<Readiness>();
-        gateway.whenCaughtUp(applied);
-        applied.awaitUninterruptibly();
+        var applied = new CompletableFuture<Readiness>();
+        gateway.whenCaughtUp(applied::complete);
+        var _ = ThreadOwner.await(applied);
     }
 
     /// Fails at once on a leader that is cut off: waiting would be useless, and would keep the

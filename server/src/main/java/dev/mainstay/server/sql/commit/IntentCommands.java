@@ -15,6 +15,7 @@ import dev.mainstay.statemachine.mvcc.IntentSet;
 import dev.mainstay.statemachine.tuning.Thresholds;
 import dev.mainstay.support.BackgroundPacer;
 import dev.mainstay.support.Deadline;
+import dev.mainstay.support.Threads;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -144,7 +145,7 @@ final class IntentCommands {
     /// Starts a thread that folds all committed intents, if this node leads and has no such thread.
     private void startFolding() {
         if (isFoldDue() && isFolding.compareAndSet(false, true)) {
-            Thread.ofVirtual().name("sql-fold").start(this::foldAll);
+            Threads.virtual("sql-fold").start(this::foldAll);
         }
     }
 

@@ -13,12 +13,13 @@ import dev.mainstay.sql.txn.lock.PastGrants;
 import dev.mainstay.sql.txn.store.LockPeers;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.support.Deadline;
+import dev.mainstay.support.ThreadOwner;
+import dev.mainstay.support.Threads;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -136,7 +137,7 @@ final class LockRecovery implements LockPeers {
     }
 
     private void forOthers(Consumer<Member> work) {
-        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+        try (var threads = Threads.virtual("sql-lock-recovery").scope()) {
             others().forEach(member -> threads.execute(() -> work.accept(member)));
         }
     }
@@ -185,7 +186,8 @@ final class LockRecovery implements LockPeers {
     @Override
     public void awaitOlderLeases(long term, Deadline end) {
         var members = others();
-        members.forEach(member -> Thread.startVirtualThread(() -> askForLeases(member, term, end)));
+        members.forEach(member ->
+                Threads.virtual("sql-lock-recovery").start(() -> askForLeases(member, term, end)));
         var _ = end.awaitRoundTrip(() -> members.stream().noneMatch(one -> isAwaited(one, term)));
     }
 
@@ -251,13 +253,14 @@ final class LockRecovery implements LockPeers {
             return PastGrants.UNKNOWN;
         }
         var first = new CompletableFuture<PastGrants>();
-        Thread.startVirtualThread(() -> {
-            forOthers(member -> askForGrants(member, term, locks, first));
-            if (first.complete(PastGrants.UNKNOWN)) {
-                unknownTerm = term;
-            }
-        });
-        return first.join();
+        Threads.virtual("sql-lock-recovery")
+                .start(() -> {
+                    forOthers(member -> askForGrants(member, term, locks, first));
+                    if (first.complete(PastGrants.UNKNOWN)) {
+                        unknownTerm = term;
+                    }
+                });
+        return ThreadOwner.await(first);
     }
 
     private void askForGrants(

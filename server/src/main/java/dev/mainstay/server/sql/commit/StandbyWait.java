@@ -10,6 +10,7 @@ import dev.mainstay.sql.txn.lock.LockOwner.LostException;
 import dev.mainstay.sql.txn.store.ReplayControl;
 import dev.mainstay.sql.txn.store.SyncStandbyRule;
 import dev.mainstay.support.Deadline;
+import dev.mainstay.support.Threads;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -173,7 +174,7 @@ final class StandbyWait {
         }
         if (!known.isAsked) {
             known.isAsked = true;
-            Thread.ofVirtual().name("sql-copies").start(() -> ask(member, known));
+            Threads.virtual("sql-copies").start(() -> ask(member, known));
         }
         return false;
     }

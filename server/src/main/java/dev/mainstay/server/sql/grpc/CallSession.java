@@ -9,6 +9,7 @@ import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.session.SessionFailover;
 import dev.mainstay.sql.setting.LogLevel;
 import dev.mainstay.support.Deadline;
+import dev.mainstay.support.Threads;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import java.time.Duration;
@@ -102,7 +103,7 @@ final class CallSession {
         var session = writer.session();
         if (session != null) {
             // A cancel request takes the monitors of the lock table.
-            Thread.ofVirtual().name("sql-cancel").start(session::cancel);
+            Threads.virtual("sql-cancel").start(session::cancel);
         }
         schedule();
     }

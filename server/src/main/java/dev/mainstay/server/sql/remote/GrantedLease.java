@@ -7,7 +7,6 @@ import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -126,12 +125,12 @@ final class GrantedLease {
         state = next;
     }
 
-    /// Watches the other node, and returns when the lease is over or this node stops. Returns
-    /// whether the node is revoked for being slow.
-    boolean awaitEnd(BooleanSupplier isStopping) {
+    /// Watches the other node, and returns when the lease is over. Returns whether the node is
+    /// revoked for being slow.
+    boolean awaitEnd() {
         while (true) {
             var _ = Deadline.in(TICK).awaitUninterruptibly(TICK, () -> false);
-            if (isOver() || isStopping.getAsBoolean()) {
+            if (isOver()) {
                 return false;
             }
             slowTicks = members.isSlow(member) ? slowTicks + 1 : 0;

@@ -10,7 +10,6 @@ import io.grpc.Status;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -163,11 +162,6 @@ final class OutgoingCall {
     }
 
     private void onLoop(Runnable work) {
-        try {
-            eventLoop.execute(work);
-        } catch (RejectedExecutionException _) {
-            // The node has stopped, and its channels are closed.
-            onEnd.accept(Status.UNAVAILABLE);
-        }
+        eventLoop.execute(work);
     }
 }

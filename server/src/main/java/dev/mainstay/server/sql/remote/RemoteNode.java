@@ -12,6 +12,8 @@ import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.support.Deadline;
+import dev.mainstay.support.ThreadOwner;
+import dev.mainstay.support.Threads;
 import io.grpc.Status;
 import java.util.EnumSet;
 import java.util.Map;
@@ -19,9 +21,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -64,7 +64,7 @@ final class RemoteNode {
     private final Service service;
     private final OutgoingMessages responses;
     private final Executor eventLoop;
-    private final ExecutorService leaseWatchers;
+
     private final LinkedBlockingQueue<Message> messages = new LinkedBlockingQueue<>();
 
     /// The messages that the stream's thread has not finished.
@@ -95,8 +95,7 @@ final class RemoteNode {
             RemoteNodeViews views,
             IncomingCall call,
             Map<TxnId, RemoteNode> byLease,
-            Executor eventLoop,
-            ExecutorService leaseWatchers) {
+            Executor eventLoop) {
         this.group = group;
         this.service = service;
         locks = new RemoteNodeLocks(service, this::recall);
@@ -104,10 +103,10 @@ final class RemoteNode {
         this.call = call;
         this.byLease = byLease;
         this.eventLoop = eventLoop;
-        this.leaseWatchers = leaseWatchers;
+
         responses = new OutgoingMessages(eventLoop);
         responses.attach(call::send);
-        Thread.ofVirtual().name("sql-remote-node").start(this::run);
+        Threads.virtual("sql-remote-node").start(this::run);
     }
 
     /// Handles the stream's message with this number, unless an earlier call has delivered it.
@@ -200,24 +199,20 @@ final class RemoteNode {
     /// Ends the stream, and has its locks revoked. Any thread.
     void end(Status how) {
         enqueue(new Message(END, READY));
-        try {
-            eventLoop.execute(() -> call.end(how));
-        } catch (RejectedExecutionException _) {
-            // This node has stopped, and its port is closed.
-        }
+        eventLoop.execute(() -> call.end(how));
     }
 
     private void run() {
         try {
             for (var next = messages.take(); next.bytes.length > 0; next = messages.take()) {
                 if (!next.ready.isDone() && isOfWriter(next.bytes)) {
-                    var _ = next.ready.join();
+                    var _ = ThreadOwner.await(next.ready);
                 }
                 read(new ByteSource(next.bytes));
                 unhandled.decrementAndGet();
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        } catch (InterruptedException | ThreadOwner.Stopped _) {
+            // This node stops, and must still close the views.
         } catch (RuntimeException e) {
             refuse(e);
         }
@@ -261,16 +256,9 @@ final class RemoteNode {
         lease = granted;
         var other = byLease.put(granted.id, this);
         assert other == null : "two streams have the lease " + granted.id;
-        try {
-            leaseWatchers.execute(() -> {
-                boolean isSlow = granted.awaitEnd(leaseWatchers::isShutdown);
-                end(isSlow ? LinkProtocol.TOO_SLOW : Status.DEADLINE_EXCEEDED);
-            });
-        } catch (RejectedExecutionException _) {
-            // This node has stopped, so it grants no lease.
-            var _ = granted.end();
-            end(Status.UNAVAILABLE);
-        }
+        Threads.virtual("sql-lock-lease")
+                .start(() ->
+                        end(granted.awaitEnd() ? LinkProtocol.TOO_SLOW : Status.DEADLINE_EXCEEDED));
         return granted;
     }
 
@@ -374,7 +362,7 @@ final class RemoteNode {
     }
 
     private void later(long number, Supplier<byte[]> work) {
-        Thread.ofVirtual().name("sql-remote-request").start(() -> respond(number, work));
+        Threads.virtual("sql-remote-request").start(() -> respond(number, work));
     }
 
     /// Like [#later], for a request that touches users' values or definitions.

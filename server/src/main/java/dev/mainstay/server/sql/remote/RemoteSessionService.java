@@ -4,21 +4,17 @@ import dev.mainstay.sql.txn.owner.LeaderLocks;
 import dev.mainstay.sql.txn.owner.LocalLockOwners;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.ReadView;
-import dev.mainstay.support.Deadline;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
@@ -48,7 +44,6 @@ public final class RemoteSessionService {
             Supplier<ReadView> views,
             Function<String, @Nullable ReadView> exported,
             LongPredicate awaitLeader) {
-
         LeaderLocks locks() {
             return owners.locks();
         }
@@ -85,14 +80,12 @@ public final class RemoteSessionService {
     }
 
     /// A thread that watches a lease may be probing a member, and a name lookup may hang.
-    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     private final long group;
+
     private final Executor eventLoop;
     private final Set<RemoteNodeViews> views = ConcurrentHashMap.newKeySet();
     private final Map<TxnId, RemoteNode> byLease = new ConcurrentHashMap<>();
-    private final ExecutorService leaseWatchers =
-            Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("sql-lock-lease").factory());
 
     /// Volatile: set once, when SQL has started.
     private volatile @Nullable Service service;
@@ -118,13 +111,6 @@ public final class RemoteSessionService {
         views.forEach(ofNode -> ofNode.closeOlderThan(ageNanos));
     }
 
-    /// Ends the leases of other nodes, and waits for the threads that watch them. Call it before
-    /// closing the store, which those threads read.
-    public void close() {
-        leaseWatchers.shutdown();
-        var _ = Deadline.in(CLOSE_TIMEOUT).awaitRoundTrip(leaseWatchers::isTerminated);
-    }
-
     public ServerServiceDefinition definition() {
         return ServerServiceDefinition.builder(LinkProtocol.SERVICE)
                 .addMethod(LinkProtocol.OPEN, ServerCalls.asyncBidiStreamingCall(this::accept))
@@ -146,6 +132,6 @@ public final class RemoteSessionService {
         var present = Objects.requireNonNull(service);
         var opened = new RemoteNodeViews(present.views(), present.exported(), views::remove);
         views.add(opened);
-        return new RemoteNode(group, present, opened, call, byLease, eventLoop, leaseWatchers);
+        return new RemoteNode(group, present, opened, call, byLease, eventLoop);
     }
 }

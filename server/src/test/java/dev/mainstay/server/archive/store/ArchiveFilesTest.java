@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -73,19 +74,20 @@ class ArchiveFilesTest {
     void aReadThatHangs_failsAllReadsOfTheDirectory_untilItEnds() throws Exception {
         var pipe = folder.resolve("pipe");
         assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
-        Files.write(folder.resolve("file"), TEXT);
-        try (var store = new TimedDirectoryStore(folder, 1);
-                var other = new TimedDirectoryStore(folder, 60)) {
-            assertThatThrownBy(() -> store.get("pipe")).hasMessageEndingWith("does not answer");
+        Files.writeString(folder.resolve("file"), "text");
+        var url = "file://" + folder;
+        try (var files = ArchiveFiles.open(url, ArchiveAccess.DEFAULT, Duration.ofSeconds(1));
+                var other = ArchiveFiles.openWithTimeout(url, ArchiveAccess.DEFAULT)) {
+            assertThatThrownBy(() -> files.readText("pipe"))
+                    .hasMessageEndingWith("does not answer");
             assertThatThrownBy(other::folders).hasMessageEndingWith("does not answer");
 
             Files.newOutputStream(pipe).close();
 
             Await.until("the directory answers", () -> catchThrowable(other::folders) == null);
-            try (var file = other.get("file")) {
-                assertThat(file.readAllBytes()).isEqualTo(TEXT);
-            }
-            assertThatThrownBy(() -> other.get("none")).isInstanceOf(NoSuchFileException.class);
+            assertThat(other.readText("file")).isEqualTo("text");
+            assertThatThrownBy(() -> other.readText("none"))
+                    .isInstanceOf(NoSuchFileException.class);
         }
     }
 

@@ -90,18 +90,6 @@ class LinkFaultsTest {
     }
 
     @Test
-    void aLeaderThatStops_endsTheLease_andWatchesTheFollowerNoMore() {
-        there.ask(LOCK);
-        Await.until("the leader watches the follower", () -> nodes.slowChecks.get() > 0);
-
-        nodes.remoteSessions.close();
-        int checks = nodes.slowChecks.get();
-
-        Await.until("the lock is free", () -> here.ask(TRY).startsWith("t"));
-        assertThat(nodes.slowChecks).hasValue(checks);
-    }
-
-    @Test
     void resetsAtAnyMoment_failNoStatement() {
         for (int i = 0; i < 100; i++) {
             var update = start(there, BUMP);

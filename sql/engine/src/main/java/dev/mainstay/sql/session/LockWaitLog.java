@@ -4,6 +4,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.service.SessionClock;
 import dev.mainstay.sql.txn.lock.LockStatus;
 import dev.mainstay.sql.txn.owner.SessionLocks;
+import dev.mainstay.support.Threads;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -39,8 +40,7 @@ public final class LockWaitLog {
                 && settings.logsLockWaits
                 && (logged.get() != null || hasRunLong())
                 && isPolling.compareAndSet(false, true)) {
-            Thread.ofVirtual()
-                    .name("sql-lock-wait")
+            Threads.virtual("sql-lock-wait")
                     .start(() -> {
                         try {
                             check();

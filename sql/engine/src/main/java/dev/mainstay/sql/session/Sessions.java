@@ -24,6 +24,7 @@ import dev.mainstay.sql.session.statistics.SubscriptionStatus;
 import dev.mainstay.sql.setting.SettingRules;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.txn.store.Recency;
+import dev.mainstay.support.Threads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -31,7 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntPredicate;
@@ -69,7 +70,7 @@ public final class Sessions implements Backends, AutoCloseable {
     /// The process ids of the sessions that hold advisory locks beyond their transactions.
     final Set<Integer> withAdvisoryLocks = ConcurrentHashMap.newKeySet();
 
-    private final ScheduledThreadPoolExecutor timer;
+    private final ScheduledExecutorService timer;
     private final AdmissionControl admission;
     private final long startMicros = SessionClock.micros();
     private final NodeStatistics statistics = new NodeStatistics();
@@ -103,10 +104,7 @@ public final class Sessions implements Backends, AutoCloseable {
         this.catalog = catalog;
         this.node = node;
         this.slots = new ConnectionSlots(limit, catalog::system);
-        this.timer =
-                new ScheduledThreadPoolExecutor(
-                        1, Thread.ofPlatform().name("sql-timer").daemon().factory());
-        timer.setRemoveOnCancelPolicy(true);
+        this.timer = Threads.platform("sql-timer").timer();
         this.admission = new AdmissionControl(Runtime.getRuntime().availableProcessors(), timer);
     }
 
@@ -365,7 +363,7 @@ public final class Sessions implements Backends, AutoCloseable {
         return admission;
     }
 
-    ScheduledThreadPoolExecutor timer() {
+    ScheduledExecutorService timer() {
         return timer;
     }
 

@@ -9,6 +9,7 @@ import dev.mainstay.sql.txn.store.ReplicatedStore.CommitResult;
 import dev.mainstay.sql.txn.store.ReplicatedStore.Effects;
 import dev.mainstay.sql.txn.store.TransactionStatus;
 import dev.mainstay.statemachine.command.TxnId;
+import dev.mainstay.support.Threads;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -231,8 +232,7 @@ final class TransactionCommit {
         var decided = transaction.session.beginCommit();
         var queued = transaction.queuedCommit;
         transaction.queuedCommit = null;
-        Thread.ofVirtual()
-                .name("sql-undecided")
+        Threads.virtual("sql-undecided")
                 .start(() -> {
                     try {
                         Annulment.await(store, id, owner);

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.error;
 
+import dev.mainstay.support.Threads;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
@@ -48,7 +49,7 @@ public final class BlockingCalls {
     }
 
     private static void await(WaitEvent event, FutureTask<?> task) {
-        var run = CompletableFuture.runAsync(task, Thread.ofVirtual().name("sql-call")::start);
+        var run = CompletableFuture.runAsync(task, Threads.virtual("sql-call"));
         var _ = ClusterWait.withoutDeadline(event).untilDone(run);
     }
 

@@ -2,6 +2,7 @@ package dev.mainstay.sql.memory;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.statemachine.storage.StorageFailure;
+import dev.mainstay.support.ThreadOwner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
@@ -37,30 +38,30 @@ public final class SqlThreads {
                     IDLE_SECONDS,
                     TimeUnit.SECONDS,
                     new SynchronousQueue<>(),
-                    work -> unstarted(IDLE, work));
+                    work -> new SqlThread(IDLE, work));
 
     private SqlThreads() {}
 
     private static final class SqlThread extends Thread {
         SqlThread(String name, Runnable work) {
             super(null, work, name, STACK_BYTES, false);
+            setDaemon(true);
         }
     }
 
     /// Returns a new daemon thread, for work that lasts.
     public static Thread unstarted(String name, Runnable work) {
-        var thread = new SqlThread(name, work);
-        thread.setDaemon(true);
-        return thread;
+        return new SqlThread(name, ThreadOwner.current().own(work::run));
     }
 
     /// Starts work on an idle thread, or on a new one. Throws 53200 if the system has no thread
     /// left.
     public static void execute(String name, Runnable work) {
+        var owned = ThreadOwner.current().own(work::run);
         try {
             POOL.execute(() -> {
                 Thread.currentThread().setName(name);
-                work.run();
+                owned.run();
                 Thread.currentThread().setName(IDLE);
             });
         } catch (OutOfMemoryError e) {

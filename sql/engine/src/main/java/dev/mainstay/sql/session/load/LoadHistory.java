@@ -67,7 +67,6 @@ public final class LoadHistory {
 
     private LoadMeter.@Nullable Reading minuteStart;
     private long lastStep;
-    private boolean isClosed;
 
     /// @param clock gives microseconds since 2000
     public LoadHistory(LoadMeter meter, LongSupplier clock) {
@@ -89,11 +88,6 @@ public final class LoadHistory {
         }
     }
 
-    /// Takes no more samples, so that no file changes after the node has stopped.
-    public synchronized void close() {
-        isClosed = true;
-    }
-
     private SampleRing ring(String member, Resolution resolution) {
         var rings = members.computeIfAbsent(member, _ -> new EnumMap<>(Resolution.class));
         return rings.computeIfAbsent(
@@ -111,7 +105,7 @@ public final class LoadHistory {
     /// samples of different members line up.
     public synchronized void sample(LoadMeter.Resources resources, LoadMeter.KeyValueTotals keys) {
         long step = Resolution.SECONDS.stepOf(clock.getAsLong());
-        if (step == lastStep || isClosed) {
+        if (step == lastStep) {
             return;
         }
         var now = meter.read(resources, keys);
@@ -162,7 +156,7 @@ public final class LoadHistory {
     public synchronized void add(
             String member, Resolution resolution, List<Map<String, @Nullable Object>> samples) {
         for (var sample : samples) {
-            if (!isClosed && sample.get(AT) instanceof Long at) {
+            if (sample.get(AT) instanceof Long at) {
                 ring(member, resolution).put(at, sample);
             }
         }

@@ -8,6 +8,7 @@ import dev.mainstay.statemachine.feed.Feed;
 import dev.mainstay.statemachine.feed.FeedCursor;
 import dev.mainstay.statemachine.feed.RevisionChanges;
 import dev.mainstay.statemachine.tuning.Thresholds;
+import dev.mainstay.support.Threads;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -67,7 +68,7 @@ public final class NotificationBroadcast implements Feed.Listener, AutoCloseable
     @Override
     public void published(long newestRevision) {
         if (cursor != null && isDue.compareAndSet(false, true)) {
-            Thread.ofVirtual().name("sql-broadcast").start(this::deliverContained);
+            Threads.virtual("sql-broadcast").start(this::deliverContained);
         }
     }
 

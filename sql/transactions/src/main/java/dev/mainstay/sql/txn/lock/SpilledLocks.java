@@ -5,6 +5,7 @@ import dev.mainstay.sql.spill.RunCompaction;
 import dev.mainstay.sql.spill.SpillMap;
 import dev.mainstay.sql.spill.TempDirectory;
 import dev.mainstay.statemachine.mvcc.Key;
+import dev.mainstay.support.Threads;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -117,7 +118,7 @@ public final class SpilledLocks implements AutoCloseable {
         isDiskFull = false;
         var compaction = isMerging ? null : changes.dueMerge();
         if (compaction != null) {
-            Thread.ofPlatform().name("sql-lock-merge").daemon().start(() -> merge(compaction));
+            Threads.platform("sql-lock-merge").start(() -> merge(compaction));
             isMerging = true;
         }
     }

@@ -14,6 +14,7 @@ import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.support.Deadline;
+import dev.mainstay.support.Threads;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -285,7 +286,7 @@ public final class LeaderLockOwner implements LockOwner {
             CompletableFuture.delayedExecutor(
                             leaseEnd.remainingNanos(),
                             TimeUnit.NANOSECONDS,
-                            Thread::startVirtualThread)
+                            Threads.virtual("sql-locks"))
                     .execute(() -> releaseRevoked(leaseEnd));
         } else {
             release();

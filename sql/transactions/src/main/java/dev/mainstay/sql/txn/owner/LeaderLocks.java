@@ -13,6 +13,7 @@ import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.support.Deadline;
+import dev.mainstay.support.Threads;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -20,7 +21,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
@@ -98,7 +98,7 @@ public final class LeaderLocks {
         table.beginTerm(number);
         var term = new LockTerm(number, store);
         newest = term;
-        Thread.ofVirtual().name("sql-lock-grace").start(() -> term.runGracePeriod(own));
+        Threads.virtual("sql-lock-grace").start(() -> term.runGracePeriod(own));
     }
 
     /// Begins the grace period as soon as this node leads, renews its lease, and drops the lock
@@ -253,7 +253,7 @@ public final class LeaderLocks {
             Annulment.await(store, lease, live.get());
         }
         // Every open writer has an id. Together they need few entries of the log.
-        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+        try (var threads = Threads.virtual("sql-annulment").scope()) {
             for (var owner : owners) {
                 owner.guarded.forEach(
                         id -> threads.execute(() -> Annulment.await(store, id, owner)));

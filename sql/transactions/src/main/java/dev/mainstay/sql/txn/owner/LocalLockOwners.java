@@ -9,6 +9,7 @@ import dev.mainstay.sql.txn.store.Recency;
 import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.sql.txn.store.TransactionStatus;
 import dev.mainstay.statemachine.command.TxnId;
+import dev.mainstay.support.Threads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -117,8 +118,8 @@ public final class LocalLockOwners {
     /// Spilled locks need only be reserved.
     public void reclaimAll() {
         var threads = new HashMap<LockKeeper, Thread>();
-        all.forEach(owner ->
-                threads.put(owner, Thread.ofVirtual().name("sql-locks").start(owner::recover)));
+        all.forEach(
+                owner -> threads.put(owner, Threads.virtual("sql-locks").start(owner::recover)));
         try {
             for (var reclaim : threads.entrySet()) {
                 boolean isDone = false;

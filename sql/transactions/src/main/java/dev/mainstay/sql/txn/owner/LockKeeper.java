@@ -7,6 +7,7 @@ import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.LockStatus;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.Key;
+import dev.mainstay.support.Threads;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -271,7 +272,7 @@ final class LockKeeper {
     void followLeader() {
         var present = owner;
         if (present != null && present.isLost() && isRecovering.compareAndSet(false, true)) {
-            Thread.ofVirtual().name("sql-locks").start(this::recoverInBackground);
+            Threads.virtual("sql-locks").start(this::recoverInBackground);
         }
     }
 

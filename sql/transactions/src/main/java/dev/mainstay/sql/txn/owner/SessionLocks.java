@@ -9,6 +9,7 @@ import dev.mainstay.sql.txn.lock.LockWait;
 import dev.mainstay.sql.txn.lock.RowLockMode;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.support.Deadline;
+import dev.mainstay.support.Threads;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
@@ -194,7 +195,7 @@ public final class SessionLocks {
         if (isDecided) {
             unlock();
         } else {
-            var _ = commits.thenRunAsync(this::unlock, Thread::startVirtualThread);
+            var _ = commits.thenRunAsync(this::unlock, Threads.virtual("sql-locks"));
         }
     }
 
@@ -308,7 +309,7 @@ public final class SessionLocks {
         if (commits.isDone()) {
             release.run();
         } else {
-            var _ = commits.thenRunAsync(release, Thread::startVirtualThread);
+            var _ = commits.thenRunAsync(release, Threads.virtual("sql-locks"));
         }
     }
 }
