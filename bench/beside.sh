@@ -41,7 +41,7 @@ start_both() {
         -c autovacuum=off -c fsync=off $1"
     # A compiler thread that ended would leave its time to the process.
     MAINSTAY_JAVA_OPTS="${MAINSTAY_JAVA_OPTS:-} -XX:-UseDynamicNumberOfCompilerThreads" \
-        cluster start --nodes 1 --base-port "$port" "${@:2}"
+        cluster start --nodes 1 --base-port "$port" --set cluster.initial_postgres_version=15 "${@:2}"
     node=$(pgrep -f "$scratch/cluster/n./node.conf")
     postmaster=$(head -n 1 "$scratch/data/postmaster.pid")
 }

@@ -1,6 +1,6 @@
 # An image of what bin/package has made. docs/containers.md shows how to run it.
 #   bin/package && docker build -t mainstay -f server/src/package/Dockerfile target
-# This Debian has PostgreSQL 15's clients. A newer pg_dump writes statements that version 15 lacks.
+# This Debian has PostgreSQL 15's clients. Their pg_dump needs ha.postgres_version = 15.
 FROM debian:12-slim
 # psql runs the scripts of the first start, and pg_isready the usual health check. The chart needs curl.
 RUN groupadd --system --gid 999 mainstay \

@@ -10,6 +10,12 @@ export MAINSTAY_JAVA_OPTS="${MAINSTAY_JAVA_OPTS--XX:TieredStopAtLevel=1} -Xmx752
 mkdir -p bin db{1,2,3,4}/{run,var/lib/mainstay}
 mkdir -p client/src/main && cp -r "$CHECKOUT/client/src/main/proto" client/src/main
 install "$CHECKOUT/jepsen/src/test/resources/manual/mainstay" bin/mainstay
+# The programs are those of PostgreSQL 15, so they get the option that the manual gives such readers.
+for program in pg_dump pg_dumpall; do
+  printf '#!/bin/sh\nPGOPTIONS="-c ha.postgres_version=15 $PGOPTIONS" exec "%s" "$@"\n' \
+    "$("$CHECKOUT/bin/testing/tools" postgres)/$program" >"bin/$program"
+  chmod +x "bin/$program"
+done
 cp "$(tr : '\n' <<<"$TEST_CLASS_PATH" | grep '/postgresql-[0-9.]*\.jar$')" postgresql.jar || return
 
 # Everything runs as the user of the test.

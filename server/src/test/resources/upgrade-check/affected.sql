@@ -91,4 +91,5 @@ CREATE PROCEDURE plain_call(int) LANGUAGE sql SET search_path = public AS 'SELEC
 ALTER DATABASE shop SET ha.stemmer_version = 'both';
 -- a load may have set -> shop
 ALTER DATABASE shop SET ha.postgres_version = 18;
+ALTER DATABASE shop SET ha.ddl_rules = auto;
 -- migrations are written for 15 or 16 -> shop

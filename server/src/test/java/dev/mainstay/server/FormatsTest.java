@@ -170,6 +170,7 @@ class FormatsTest {
     void tables_canBeMade_andAreThereAfterARestart() throws Exception {
         try (var connection = data.connect();
                 var statement = connection.createStatement()) {
+            OldData.checkVersion(connection);
             statement.execute("create table fruit (name text primary key, weight int)");
             statement.execute("insert into fruit values ('apple', 150), ('plum', 30)");
             assertThat(weights(connection)).containsExactly(150, 30);

@@ -50,7 +50,8 @@ record InProcessNode(Path file, NodeConfig config) {
                         List.of(
                                 "node.name = " + name,
                                 "node.directory = " + name,
-                                "disk.reserve = 0"));
+                                "disk.reserve = 0",
+                                "cluster.initial_postgres_version = 15"));
         all.addAll(List.of(lines));
 
         for (var use : List.of("sql", "grpc", "raft", "http")) {

@@ -1,5 +1,7 @@
 package dev.mainstay.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.mainstay.server.config.ConfigLoader;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.support.FreePorts;
@@ -81,6 +83,12 @@ final class OldData implements AutoCloseable {
             }
         }
         return lines;
+    }
+
+    /// Checks that the cluster has none of the defaults of a new one.
+    static void checkVersion(Connection connection) throws SQLException {
+        var sql = "select current_setting('ha.postgres_version'), current_setting('ha.ddl_rules')";
+        assertThat(ask(connection, sql)).containsExactly("15|auto");
     }
 
     void restart() throws Exception {

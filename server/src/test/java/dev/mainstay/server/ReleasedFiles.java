@@ -75,6 +75,7 @@ record ReleasedFiles(int format, Path folder, InProcessNode node) implements Rec
 
     /// Compares the answers with the release's, before and after the intents are folded.
     void checkAnswers(Connection connection, boolean isRestored) throws Exception {
+        OldData.checkVersion(connection);
         if (isRestored) {
             // A restored slot waits until somebody confirms its consumer's position.
             var _ =

@@ -12,7 +12,8 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// A cluster of Mainstay nodes on this machine, run through `bin/mainstay cluster`.
+/// A cluster of Mainstay nodes on this machine, run through `bin/mainstay cluster`. Unless a
+/// setting says otherwise it reports PostgreSQL 15, whose programs and answers the tests use.
 ///
 /// Signals go straight to the processes that listen on the cluster's ports and were started with
 /// its directory.
@@ -27,6 +28,7 @@ public final class MainstayCluster implements KvCluster {
     private static final int RAFT = 2;
     private static final int HTTP = 3;
     private static final String JAVA_OPTIONS = "MAINSTAY_JAVA_OPTS";
+    private static final String VERSION = "cluster.initial_postgres_version";
     private static final String TINY = "-Dmainstay.thresholds=tiny";
 
     private final Path program;
@@ -112,13 +114,24 @@ public final class MainstayCluster implements KvCluster {
             Path checkout, int nodes, List<String> options, Map<String, String> environment)
             throws IOException {
         var program = program(checkout);
+        var all = new ArrayList<String>();
+        // An earlier release lacks the setting, and reports 15 anyway.
+        boolean hasSetting =
+                checkout.equals(home())
+                        || ExternalCommand.run(List.of(program.toString(), "settings"), COMMAND)
+                                .out()
+                                .contains(VERSION);
+        if (hasSetting && options.stream().noneMatch(one -> one.startsWith(VERSION))) {
+            all.addAll(setOptions(VERSION + "=15"));
+        }
+        all.addAll(options);
         int basePort = Ports.freeBlock(nodes * PORTS_PER_NODE);
         var cluster =
                 new MainstayCluster(program, Directories.temporary("cluster"), basePort, nodes);
         cluster.commonEnvironment.putAll(environment);
         Runtime.getRuntime().addShutdownHook(cluster.onExit);
         try {
-            cluster.startAll(options);
+            cluster.startAll(all);
             return cluster;
         } catch (IOException | RuntimeException e) {
             cluster.close();

@@ -94,7 +94,9 @@ class Postgres18MoveTest {
     @BeforeEach
     void start() throws IOException {
         postgres = PostgresServers.start18(0, "wal_level=logical");
-        cluster = MainstayCluster.startCalm(1);
+        cluster =
+                MainstayCluster.start(
+                        1, "ha.disk_stall_timeout=20s", "cluster.initial_postgres_version=18");
         source = postgres.port(0);
         target = cluster.sqlPort(0);
         load(source, schema());
@@ -109,7 +111,6 @@ class Postgres18MoveTest {
 
     @Test
     void byADump_theDatabaseMovesInAndOutUnchanged(@TempDir Path folder) throws IOException {
-        sql(target, "postgres", "ALTER SYSTEM SET ha.postgres_version = 18");
         loadRoles(target, roles(source));
         load(target, dump(source));
         assertEqualsSource(target);
@@ -154,7 +155,6 @@ class Postgres18MoveTest {
 
     @Test
     void theSchemaAsItWasWritten_isDumpedAsByPostgres() throws IOException {
-        sql(target, "postgres", "ALTER SYSTEM SET ha.postgres_version = 18");
         load(target, schema());
 
         assertThat(comparable(dump(target, "--schema-only")))

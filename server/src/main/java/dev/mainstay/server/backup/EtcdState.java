@@ -80,6 +80,7 @@ final class EtcdState {
         checkUsable(from);
         try (var batch = rows.newBatch()) {
             var state = new EtcdState(rows, batch);
+            state.putSetting(FormatGate.INITIAL_VERSION, "18".getBytes(StandardCharsets.US_ASCII));
             state.putAccounts(EtcdAuthBuckets.read(from));
             state.readLeases(from);
             state.readKeys(from);

@@ -178,6 +178,7 @@ public final class ConfigLoader {
                 archive(),
                 cluster(),
                 has("node.group") ? HexFormat.fromHexDigitsToLong(text("node.group")) : 0,
+                Integer.parseInt(text("cluster.initial_postgres_version")),
                 text("startup.warm_up").equals("true"),
                 extensionFolders());
     }

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param listen where the ports are bound
 /// @param advertise how other machines reach this node
 /// @param group the group that the data directory must belong to; 0 for any
+/// @param initialVersion the major version of PostgreSQL, if this node founds an empty cluster
 /// @param warmsUp whether the node runs transactions of its own for the JVM to compile
 /// @param extensionFolders the absolute folders of control files
 public record NodeConfig(
@@ -34,6 +35,7 @@ public record NodeConfig(
         ArchiveAccess archive,
         PeerSettings cluster,
         long group,
+        int initialVersion,
         boolean warmsUp,
         List<Path> extensionFolders) {
 
@@ -95,6 +97,7 @@ public record NodeConfig(
                 archive,
                 cluster,
                 group,
+                initialVersion,
                 warmsUp,
                 extensionFolders);
     }

@@ -81,6 +81,12 @@ public final class NodeSettings {
                         "Id of the cluster that the data must belong to. The node"
                                 + " refuses other data."),
                 of(
+                        "cluster.initial_postgres_version",
+                        new SettingType.Text("15|18", "15 or 18"),
+                        "18",
+                        "Default of ha.postgres_version in a cluster that is created empty. Later,"
+                                + " ALTER SYSTEM changes the version."),
+                of(
                         "startup.warm_up",
                         SettingType.flag(),
                         "true",

@@ -45,6 +45,10 @@ public final class FormatGate {
     /// The format with which the cluster was founded. Releases before format 4 did not write it.
     public static final String FOUNDED = "format.founded";
 
+    /// The major version of PostgreSQL with which the cluster was founded. Releases before format 6
+    /// did not write it, and it is never written into a cluster that has SQL data.
+    public static final String INITIAL_VERSION = "sql.initial_version";
+
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Logger LOG = LoggerFactory.getLogger(FormatGate.class);
 
@@ -107,6 +111,17 @@ public final class FormatGate {
         return setting(gateway.store(), FOUNDED) != null;
     }
 
+    /// Returns whether the store is past the cluster's founding, so that [#initialVersion] stays.
+    public boolean isFounded() {
+        return isSupported() || gateway.since() > 1;
+    }
+
+    /// Returns the value of the setting [#INITIAL_VERSION], or 0.
+    public int initialVersion() {
+        var stored = setting(gateway.store(), INITIAL_VERSION);
+        return stored == null ? 0 : parse(stored);
+    }
+
     /// Returns why this build must not serve the store's data; null if it may.
     public static @Nullable String refusal(Store store) {
         int format = inUse(store);
@@ -123,7 +138,8 @@ public final class FormatGate {
     ///   the member does not answer
     /// @param isFounder whether this process has founded the cluster. Release 0.1 stored no format,
     ///   and so its clusters look like new ones otherwise
-    public void advance(ToIntFunction<Member> runningFormat, boolean isFounder) {
+    /// @param version the [#INITIAL_VERSION] for a cluster that begins empty
+    public void advance(ToIntFunction<Member> runningFormat, boolean isFounder, int version) {
         known = inUse(gateway.store());
         if (isWriting.get()) {
             return;
@@ -139,7 +155,11 @@ public final class FormatGate {
         var stored = setting(gateway.store(), GROUP);
         int current = parse(stored);
         if (stored == null && !wasFoundedWithLeases() && (isFounder || gateway.since() == 1)) {
-            write(FOUNDED, Integer.toString(Feature.NEWEST_FORMAT), null);
+            if (!isFounded() && initialVersion() == 0) {
+                write(INITIAL_VERSION, Integer.toString(version), new byte[0]);
+            } else {
+                write(FOUNDED, Integer.toString(Feature.NEWEST_FORMAT), null);
+            }
             return;
         }
         int next = current < OLDEST_FORMAT ? first() : common(current, runningFormat);

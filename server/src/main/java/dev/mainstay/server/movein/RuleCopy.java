@@ -26,12 +26,8 @@ final class RuleCopy {
     private static final String OPERATORS =
             "SELECT rolname FROM pg_roles WHERE oid = 10 OR rolname = session_user";
 
-    /// Since version 16, CREATEROLE covers only the roles for which its holder has ADMIN.
-    private static final String LIMITED_CREATORS =
-            """
-            SELECT rolname FROM pg_roles WHERE rolcreaterole AND NOT rolsuper
-                AND current_setting('server_version_num')::int >= 160000 ORDER BY 1
-            """;
+    private static final String CREATORS =
+            "SELECT rolname FROM pg_roles WHERE rolcreaterole AND NOT rolsuper ORDER BY 1";
 
     /// The rules of `pg_hba.conf` under which a right password does not open the moved database.
     /// Each row has the rule and its line.
@@ -253,16 +249,19 @@ final class RuleCopy {
         }
     }
 
+    /// Since version 16, CREATEROLE covers only the roles for which its holder has ADMIN. All
+    /// databases of the target share these rules, so a move does not change them.
     private void checkCreators(Findings findings) {
-        if (target.value("SHOW ha.createrole_rules").equals("18")) {
+        var rules = source.majorVersion() >= 16 ? "18" : "15";
+        if (target.value("SHOW ha.createrole_rules").equals(rules)) {
             return;
         }
-        for (var role : source.column(LIMITED_CREATORS)) {
+        for (var role : source.column(CREATORS)) {
             if (!kept.contains(role)) {
                 findings.difference(
                         "CREATEROLE of " + Rule.ofRole(role),
-                        "would cover every role that is not a superuser, as in PostgreSQL 15: run"
-                                + " ALTER SYSTEM SET ha.createrole_rules = 18 on the target");
+                        "would cover other roles than in the source: run ALTER SYSTEM SET ha.createrole_rules = %s on the target"
+                                .formatted(rules));
             }
         }
     }

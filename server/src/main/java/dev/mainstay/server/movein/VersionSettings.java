@@ -11,14 +11,10 @@ final class VersionSettings {
     private VersionSettings() {}
 
     static void apply(int version, SqlConnection target) {
-        // Versions 16 and 17 report 18, and have the stemmers of 15.
+        // Versions 16 and 17 report 18, but have older stemmers and rules.
         setForDatabase(target, "ha.stemmer_version", version >= 18 ? 18 : 15);
         set(target, ServerVersion.SETTING, version >= 16 ? 18 : 15);
-        if (version >= 17) {
-            set(target, DdlRules.SETTING, Math.min(version, 18));
-        } else if (version == 16 || !target.value("SHOW " + DdlRules.SETTING).equals("auto")) {
-            set(target, DdlRules.SETTING, 15);
-        }
+        set(target, DdlRules.SETTING, version >= 17 ? Math.min(version, 18) : 15);
     }
 
     private static void set(SqlConnection target, String name, int value) {

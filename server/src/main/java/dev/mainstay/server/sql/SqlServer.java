@@ -173,7 +173,7 @@ public final class SqlServer implements AutoCloseable {
         var upkeep = new SqlUpkeep(gateway, formats, transactions, cluster, sessions, analyze);
         var grpc = dependencies.grpc;
         var server = new SqlServer(gateway, asyncCommits, sessions, port, grpc, upkeep);
-        upkeep.addJobs(jobs, eventLog, dependencies, identity);
+        upkeep.addJobs(jobs, eventLog, dependencies, identity, config.initialVersion());
         upkeep.addVectorJob(jobs, engine, identity, config.raft().diskReserveBytes());
         jobs.everywhere("compare digests", digestCheck::runUpkeep).mayRunLong();
         server.addJobs(dependencies, leaderWait, eventLog, rules);

@@ -90,9 +90,15 @@ final class SqlUpkeep implements AutoCloseable {
         indexUpgrade = new IndexUpgrade(transactions, sessions);
     }
 
-    void addJobs(Jobs jobs, EventLog eventLog, SqlServer.Dependencies node, Identity identity) {
+    void addJobs(
+            Jobs jobs,
+            EventLog eventLog,
+            SqlServer.Dependencies node,
+            Identity identity,
+            int initialVersion) {
         boolean isFounder = identity.isNew() && !identity.founders().isEmpty();
-        jobs.everywhere("raise format", () -> raiseFormat(isFounder)).every(formats::pause);
+        jobs.everywhere("raise format", () -> raiseFormat(isFounder, initialVersion))
+                .every(formats::pause);
         jobs.everywhere("sample position", cluster::samplePosition);
         new LoadRecorder(
                         sessions.load(),
@@ -152,12 +158,12 @@ final class SqlUpkeep implements AutoCloseable {
         };
     }
 
-    private void raiseFormat(boolean isFounder) {
+    private void raiseFormat(boolean isFounder, int initialVersion) {
         var refusal = FormatGate.refusal(gateway.store());
         if (refusal != null) {
             Halt.now(refusal);
         }
-        formats.advance(cluster::runningFormat, isFounder);
+        formats.advance(cluster::runningFormat, isFounder, initialVersion);
     }
 
     private void delayReplay() {

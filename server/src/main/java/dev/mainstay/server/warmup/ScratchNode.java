@@ -138,7 +138,7 @@ final class ScratchNode implements AutoCloseable {
         var formats = new FormatGate(gateway);
         var deadline = Deadline.in(TIMEOUT);
         while (formats.inUse() < Feature.NEWEST_FORMAT) {
-            formats.advance(_ -> Feature.NEWEST_FORMAT, true);
+            formats.advance(_ -> Feature.NEWEST_FORMAT, true, 18);
             if (!deadline.sleep(Duration.ofMillis(20))) {
                 throw new IOException("the warm-up's store takes no writes");
             }

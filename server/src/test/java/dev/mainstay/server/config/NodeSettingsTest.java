@@ -50,6 +50,7 @@ class NodeSettingsTest {
                         Map.entry("node.name", "other"),
                         Map.entry("node.directory", "/else"),
                         Map.entry("extensions.path", "one:/two"),
+                        Map.entry("cluster.initial_postgres_version", "15"),
                         Map.entry("startup.warm_up", "false"),
                         Map.entry("memory.bypass_caches", "true"),
                         Map.entry("node.group", "00000000000000ff"),

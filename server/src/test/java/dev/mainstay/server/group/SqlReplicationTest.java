@@ -85,6 +85,7 @@ class SqlReplicationTest {
         // A test makes one member's data differ. The ids must exist before that, so that none is
         // derived from the wrong data.
         awaitIds(members);
+        awaitNewestFormat(members, members.awaitLeader());
     }
 
     private static void awaitIds(ThreeMembers group) throws Exception {
@@ -100,7 +101,8 @@ class SqlReplicationTest {
                 "all can read what SQL writes",
                 () -> {
                     for (var member : group.running()) {
-                        new FormatGate(member.gateway()).advance(_ -> Feature.NEWEST_FORMAT, true);
+                        new FormatGate(member.gateway())
+                                .advance(_ -> Feature.NEWEST_FORMAT, true, 15);
                     }
                     return new FormatGate(leader.gateway()).isSupported();
                 });
@@ -342,7 +344,6 @@ class SqlReplicationTest {
         var others = members.followersOf(old);
         var files = root.resolve("promised" + first);
         var store = replica(old, new AsyncCommitTracker(old.gateway(), files), Client.PATIENCE);
-        awaitNewestFormat(members, old);
         var session = new SessionAsyncCommits();
         var acknowledged = new ArrayList<Long>();
         // Only a few entries can be in flight at a time, so this put first lets the earlier ones

@@ -60,7 +60,7 @@ class NotNullNamesTest {
     void dropIfExists_hitsADefaultName_onlyUnderTheRulesOf18() {
         run("create table t (a int not null); create table child () inherits (t)");
         run("alter table t drop constraint if exists t_a_not_null");
-        run("set ha.postgres_version = 18");
+        run("set ha.postgres_version = 18; set ha.ddl_rules = auto");
         assertThat(client.ask(session, "alter table t drop constraint if exists t_a_not_null"))
                 .startsWith("! 55000");
         assertThat(names("t") + " " + names("child")).isEqualTo("t_a_not_null t_a_not_null");

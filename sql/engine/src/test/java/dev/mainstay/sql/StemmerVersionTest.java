@@ -126,15 +126,11 @@ class StemmerVersionTest {
                 "create table t (v tsvector); copy t from stdin",
                 "create domain words tsvector; create table t (v words[]); insert into t values"
                         + " ('{add}')",
-                "create table t (s text, q tsquery generated always as (to_tsquery('english', s))"
-                        + " stored); insert into t values ('added')",
-                "create table t (s text); copy t from stdin; create index on t using gin"
-                        + " (stems(s))",
-                "create materialized view t as select stems('added') with no data; refresh"
-                        + " materialized view t"
+                "create table t (s text, v tsvector); create trigger fill before update on t for"
+                    + " each row execute function tsvector_update_trigger(v, 'pg_catalog.english',"
+                    + " s); insert into t values ('added', 'ad')"
             })
     void aDumpWithStems_isRestored_onlyUnderStemmersThatAreKnownToFit(String script) {
-        run(FUNCTION);
         var trial = "begin;" + script + "; rollback";
         run(PREAMBLE_OF_15 + trial);
         assertThat(ask("postgres", PREAMBLE_OF_18 + trial)).contains("! 55000", "stemmers");
@@ -143,13 +139,21 @@ class StemmerVersionTest {
     }
 
     @Test
-    void aDumpWithoutRowsThatHaveStems_needsNoChoice() {
+    void aDumpWhoseStemsAreComputedAgain_needsNoChoice() {
         run(
                 PREAMBLE_OF_18
                         + FUNCTION
-                        + "create table t (s text, v tsvector); create index on t (stems(s));"
-                        + " create table plain (s text); copy plain from stdin; create index on"
-                        + " plain (lower(s))");
+                        + """
+                        create table empty (v tsvector);
+                        create table t (s text, v tsvector,
+                            q tsquery generated always as (to_tsquery('english', s)) stored);
+                        create trigger fill before insert on t for each row
+                            execute function tsvector_update_trigger(v, 'pg_catalog.english', s);
+                        insert into t values ('added', 'add'); create index on t (stems(s));
+                        create materialized view m as select stems(s) from t with no data;
+                        refresh materialized view m
+                        """);
+        assertThat(count("added")).isEqualTo("1");
     }
 
     @Test

@@ -38,23 +38,16 @@ class StoredCtypeConflictTest {
     }
 
     @Test
-    void theDumpOfSuchExpressions_loads() {
+    void theScriptOfADump_isRefusedLikeAnyOther() {
         try (var server = new MemoryServer();
                 var session = server.connect()) {
             var dump =
                     """
                     set client_encoding = utf8; set standard_conforming_strings = on; set xmloption = content;
-                    create table t (a text collate "C.utf8", b text collate "C" check (a ilike b),
-                        g text generated always as (upper(a || b)) stored);
-                    create view v as select upper(a || b) x, b || a y from t;
-                    create materialized view m as select upper(a || b) from t with no data;
-                    create function f() returns text return (select upper(a || b) from t);
-                    insert into t values ('é', 'é'); create index on t (upper(a || b));
-                    create policy p on t using (a ~* b); refresh materialized view m; reset all
+                    create table t (a text collate "C.utf8", b text collate "C");
+                    create index on t (upper(a || b))
                     """;
-            assertThat(session.ask(dump)).doesNotContain("! ");
-            assertThat(session.ask("select g, x, upper(y), m.*, f() from t, v, m"))
-                    .startsWith("ÉÉ|ÉÉ|éé|ÉÉ|ÉÉ");
+            assertThat(session.ask(dump)).contains("! 42P22");
         }
     }
 }

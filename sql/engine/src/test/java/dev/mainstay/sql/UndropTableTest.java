@@ -535,7 +535,7 @@ class UndropTableTest {
                     .isEqualTo("t");
         }
         assertThat(db.ask("insert into part values (1)")).startsWith("! 428C9");
-        assertThat(db.run("select current_setting('ha.ddl_rules')")).isEqualTo("auto");
+        assertThat(db.run("select current_setting('ha.ddl_rules')")).isEqualTo("15");
     }
 
     @Test

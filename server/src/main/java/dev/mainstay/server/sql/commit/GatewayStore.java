@@ -50,6 +50,9 @@ public final class GatewayStore implements ReplicatedStore {
     /// Volatile: set by the thread that starts the node.
     private volatile BooleanSupplier hasLeader = () -> true;
 
+    /// Negative until it is known. Volatile: any session writes it.
+    private volatile int initialVersion = -1;
+
     /// @param link carries requests to the leader
     /// @param timeout how long a statement waits for a leader or a majority
     public GatewayStore(
@@ -162,7 +165,7 @@ public final class GatewayStore implements ReplicatedStore {
         }
         var deadline = Deadline.in(ADMISSION_TIMEOUT);
         waits.pollVoters();
-        waits.awaitStart(deadline);
+        waits.awaitStart(deadline, waits::canServe);
         return gateway.isStarting();
     }
 
@@ -334,5 +337,14 @@ public final class GatewayStore implements ReplicatedStore {
     @Override
     public boolean allows(Feature feature) {
         return formats.allows(feature);
+    }
+
+    @Override
+    public int initialVersion() {
+        if (initialVersion < 0) {
+            waits.awaitStart(Deadline.in(waits.timeout), formats::isFounded);
+            initialVersion = formats.initialVersion();
+        }
+        return initialVersion;
     }
 }

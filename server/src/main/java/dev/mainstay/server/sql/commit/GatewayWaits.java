@@ -19,6 +19,7 @@ import dev.mainstay.support.ThreadOwner;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /// Blocks a session until this node has started, knows a leader, or has applied enough of the log.
@@ -179,12 +180,12 @@ final class GatewayWaits {
                 && gateway.membership().find(status.self()).isPresent();
     }
 
-    private boolean canServe() {
+    boolean canServe() {
         return !gateway.isStarting() || (lackedMajority && needsOnlyLeader());
     }
 
-    void awaitStart(Deadline deadline) {
-        if (!ClusterWait.of(WaitEvent.NODE_START, deadline).until(POLL, this::canServe)) {
+    void awaitStart(Deadline deadline, BooleanSupplier hasStarted) {
+        if (!ClusterWait.of(WaitEvent.NODE_START, deadline).until(POLL, hasStarted)) {
             throw new SqlException(
                             SqlState.CANNOT_CONNECT_NOW, "the database system is starting up")
                     .withDetail("This node has not caught up with the others yet.");

@@ -71,7 +71,7 @@ final class ReadViews {
                             SqlState.CANNOT_CONNECT_NOW, "the database system is in recovery mode")
                     .withDetail("This node did not hold what the others hold, and starts anew.");
         }
-        waits.awaitStart(waits.deadline());
+        waits.awaitStart(waits.deadline(), waits::canServe);
         return gateway.store().openReadView();
     }
 

@@ -159,7 +159,7 @@ public final class CatalogCodec {
                 .optional(database.icuLocale())
                 .optional(database.collatorVersion())
                 .section()
-                .flag(database.hasStems18())
+                .flag(database.hasOtherStems())
                 .flag(database.areStemsChosen())
                 .flag(database.findsBothStems());
     }

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// @param ctype LC_CTYPE as it was written, or [BuiltinLocales#UNICODE_FAST]; see
 ///   [CatalogView#ctypeIn]
 /// @param collatorVersion the collator's version when the database was created or refreshed
-/// @param hasStems18 whether text search has the stemmers of PostgreSQL 18, and not those of 15
+/// @param hasOtherStems whether text search has other stemmers than the version with which the
+///   cluster was founded, see [VersionDefaults#hasStems18]. So the built-in databases need no row
 /// @param areStemsChosen whether the owner has set [#STEMMER_VERSION]
 /// @param findsBothStems whether a query also looks for the stems of the other version
 @Copyable
@@ -30,17 +31,13 @@ public record PgDatabase(
         String ctype,
         @Nullable String icuLocale,
         @Nullable String collatorVersion,
-        boolean hasStems18,
+        boolean hasOtherStems,
         boolean areStemsChosen,
         boolean findsBothStems)
         implements CatalogObject, PgDatabaseBuilder.With {
 
-    /// The setting that shows [#stemmerVersion].
+    /// The setting that shows [VersionDefaults#stemmerVersion].
     public static final String STEMMER_VERSION = "ha.stemmer_version";
-
-    public String stemmerVersion() {
-        return findsBothStems ? "both" : hasStems18 ? "18" : "15";
-    }
 
     @Override
     public Key key() {

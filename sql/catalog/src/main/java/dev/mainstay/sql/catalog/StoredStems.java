@@ -1,8 +1,5 @@
 package dev.mainstay.sql.catalog;
 
-import dev.mainstay.sql.error.SqlErrors;
-import dev.mainstay.sql.kind.RelationKind;
-import dev.mainstay.sql.type.IdentifierQuoting;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -24,24 +21,21 @@ public final class StoredStems {
 
     private StoredStems() {}
 
-    /// Returns whether a relation's rows or index entries may hold stems.
-    public static boolean areIn(Relation table, CatalogView catalog) {
-        return areInColumns(table, catalog) || areComputed(table, ALL_FUNCTIONS, catalog);
+    /// Returns the columns of a table whose values of `tsvector` or `tsquery` a dump holds. A
+    /// restore computes all other stems again.
+    public static Stream<Column> dumpedColumns(Relation table, CatalogView catalog) {
+        return CatalogKeys.isUserDefined(table.oid()) && table.kind().isTable()
+                ? table.columns().stream()
+                        .filter(column -> !column.isGenerated() && hasStems(column, catalog))
+                : Stream.empty();
     }
 
-    /// Returns whether a relation stores values of `tsvector` or `tsquery`.
-    public static boolean areInColumns(Relation table, CatalogView catalog) {
-        return storesRows(table) && haveStems(table.columns(), catalog);
+    public static boolean areDumped(Relation table, CatalogView catalog) {
+        return dumpedColumns(table, catalog).findAny().isPresent();
     }
 
-    private static boolean storesRows(Relation table) {
-        return CatalogKeys.isUserDefined(table.oid())
-                && (table.kind().isTable() || table.kind() == RelationKind.MATERIALIZED_VIEW);
-    }
-
-    private static boolean haveStems(List<Column> columns, CatalogView catalog) {
-        return columns.stream()
-                .anyMatch(column -> !column.isDropped() && hasStems(column.type(), catalog));
+    private static boolean hasStems(Column column, CatalogView catalog) {
+        return !column.isDropped() && hasStems(column.type(), catalog);
     }
 
     private static boolean hasStems(int oid, CatalogView catalog) {
@@ -52,7 +46,7 @@ public final class StoredStems {
         var row = catalog.relationOfType(type.oid());
         return row == null
                 ? type.oid() == Oids.TSVECTOR || type.oid() == Oids.TSQUERY
-                : haveStems(row.columns(), catalog);
+                : row.columns().stream().anyMatch(field -> hasStems(field, catalog));
     }
 
     /// Returns whether a generated column, a constraint, an index or the partition key of a table
@@ -98,43 +92,5 @@ public final class StoredStems {
             key.parts().forEach(part -> texts.add(part.expression()));
         }
         return texts.stream().filter(Objects::nonNull);
-    }
-
-    /// Checks that the script of a dump may fill a relation: that its searches will find what they
-    /// found in the dumped database.
-    ///
-    /// pg_dump 15 and 16 write only the stems of 15. Later versions dump servers of either kind,
-    /// and no statement of their scripts says which, so the database's owner must have named the
-    /// stemmers.
-    ///
-    /// @param isNewerDump whether the script comes from pg_dump or pg_restore 17 or later
-    public static void checkRestore(Relation table, boolean isNewerDump, CatalogView catalog) {
-        var database = catalog.currentDatabase();
-        boolean fits =
-                (isNewerDump || database.findsBothStems())
-                        ? database.areStemsChosen()
-                        : !database.hasStems18();
-        if (fits || !areIn(table, catalog)) {
-            return;
-        }
-        var set =
-                "ALTER DATABASE %s SET %s"
-                        .formatted(
-                                IdentifierQuoting.quote(database.name()),
-                                PgDatabase.STEMMER_VERSION);
-        var message =
-                isNewerDump
-                        ? "the dump does not say which text search stemmers \"%s\" needs"
-                        : "\"%s\" needs the text search stemmers of PostgreSQL 15";
-        var choice =
-                isNewerDump ? " = 18 for a dump of PostgreSQL 18, or = 15 for 15 to 17" : " = 15";
-        throw SqlErrors.wrongState(message.formatted(table.name()))
-                .withDetail("Under other stemmers, searches would miss rows.")
-                .withHint(
-                        "Run "
-                                + set
-                                + choice
-                                + ", and load the dump again. If the dump creates its database, set"
-                                + " the value for template0.");
     }
 }

@@ -1,8 +1,7 @@
 package dev.mainstay.sql.function;
 
 import dev.mainstay.sql.catalog.CatalogView;
-import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.catalog.StoredStems;
+import dev.mainstay.sql.catalog.VersionDefaults;
 import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.error.WaitEvent;
 import dev.mainstay.sql.service.EngineServices;
@@ -94,13 +93,8 @@ public interface Env {
         return session().backend().isDumping();
     }
 
-    /// Throws if the session restores a dump whose stems in this relation are not known to be those
-    /// of the database.
-    default void checkRestoredStems(Relation filled) {
-        var backend = session().backend();
-        if (backend.isRestoringDump()) {
-            StoredStems.checkRestore(filled, backend.isRestoringNewerDump(), catalog());
-        }
+    default VersionDefaults versionDefaults() {
+        return session().backend().versionDefaults();
     }
 
     EngineServices engine();

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.service;
 
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.VersionDefaults;
 import dev.mainstay.sql.kind.DdlRules;
 import dev.mainstay.sql.setting.Setting;
 import java.util.Collection;
@@ -45,13 +46,18 @@ public interface Backend {
     /// Returns whether the session seems to run a script of pg_dump or pg_dumpall.
     boolean isRestoringDump();
 
-    /// Returns whether that script comes from the programs of PostgreSQL 17 or later.
-    boolean isRestoringNewerDump();
+    /// Throws 55000 if the session runs such a script, the script was written for the other meaning
+    /// of a statement, and nobody has set `ha.ddl_rules` to a number.
+    ///
+    /// @param hasMeaningOf17 whether the session gives the statement the meaning of PostgreSQL 17
+    void checkRestoredMeaning(String statement, boolean hasMeaningOf17);
 
     /// Returns whether pg_dump reads the catalogs in this transaction.
     boolean isDumping();
 
     DdlRules ddlRules();
+
+    VersionDefaults versionDefaults();
 
     /// Whether the session is read-only because another node leads.
     boolean isStandby();

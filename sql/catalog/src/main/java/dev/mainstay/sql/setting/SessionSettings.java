@@ -41,6 +41,11 @@ public final class SessionSettings {
             return Map.of();
         }
 
+        /// Returns the default that the cluster's version of PostgreSQL gives a setting, or null.
+        default @Nullable String versionDefault(String name) {
+            return null;
+        }
+
         /// The assign hook: receives a new value that has passed the type check. Returns the value
         /// to store, or null if the session stores it itself.
         @Nullable String accept(Setting setting, String value, boolean isLocal);
@@ -48,9 +53,6 @@ public final class SessionSettings {
 
     /// Both maps are copied on write, so a savepoint only keeps a reference.
     private record State(Map<String, String> session, Map<String, String> local) {}
-
-    /// The setting that only the scripts of pg_dump 17 or later begin with.
-    private static final String NEWER_DUMP_MARK = "transaction_timeout";
 
     private static final long KILOBYTE = 1024;
     private static final State EMPTY = new State(Map.of(), Map.of());
@@ -125,7 +127,10 @@ public final class SessionSettings {
         if (setting == null) {
             return null;
         }
-        return Objects.requireNonNullElse(systemValue(key), setting.initial());
+        value = systemValue(key);
+        return value != null
+                ? value
+                : Objects.requireNonNullElse(session.versionDefault(key), setting.initial());
     }
 
     private @Nullable String systemValue(String key) {
@@ -140,13 +145,14 @@ public final class SessionSettings {
     }
 
     /// Returns who has chosen the value, in the words of `pg_settings.source`, or null if nobody
-    /// has.
+    /// has and the default is the built-in one.
     public @Nullable String source(String name) {
         var key = SettingList.key(name);
         if (state.local().containsKey(key) || state.session().containsKey(key)) {
             return "session";
         }
-        return sources.getOrDefault(key, systemValue(key) == null ? null : "configuration file");
+        var unset = session.versionDefault(key) == null ? null : "default";
+        return sources.getOrDefault(key, systemValue(key) == null ? unset : "configuration file");
     }
 
     /// Returns whether the setting has a value that ends with the transaction.
@@ -532,26 +538,8 @@ public final class SessionSettings {
         return logs;
     }
 
-    /// Returns whether the session has run the SETs with which the scripts of pg_dump or pg_dumpall
-    /// begin.
-    public boolean hasDumpPreamble() {
-        var own = state.session();
-        return own.containsKey("client_encoding")
-                && own.containsKey("standard_conforming_strings")
-                && (own.containsKey("xmloption")
-                        || own.containsKey("default_transaction_read_only"));
-    }
-
-    /// Returns whether the preamble is that of pg_dump 17 or later.
-    public boolean hasNewerDumpPreamble() {
-        return hasDumpPreamble() && state.session().containsKey(NEWER_DUMP_MARK);
-    }
-
-    /// Returns the rules that the session has chosen. A script of pg_dump 17 or later is written
-    /// for such a server.
     public DdlRules ddlRules() {
-        var chosen = DdlRules.of(getCached(DdlRules.SETTING));
-        return chosen == DdlRules.AUTO && hasNewerDumpPreamble() ? DdlRules.V17 : chosen;
+        return DdlRules.of(getCached(DdlRules.SETTING));
     }
 
     private String planner() {

@@ -26,7 +26,6 @@ import dev.mainstay.sql.service.Backend;
 import dev.mainstay.sql.service.Cluster;
 import dev.mainstay.sql.service.Progress;
 import dev.mainstay.sql.service.UserIdentity;
-import dev.mainstay.sql.table.rewrite.StorageTransfer;
 import dev.mainstay.sql.table.rewrite.TableRewrite;
 import java.util.ArrayList;
 import java.util.List;
@@ -150,7 +149,7 @@ public final class DdlStatement {
     public AnalyzerContext analyzer() {
         return new AnalyzerContext(view(), context.env().formats())
                 .withSchemas(this::checkUsable)
-                .withIsFromDump(context.env().session().backend().isRestoringDump());
+                .withIsOfDdl(true);
     }
 
     private void checkUsable(int namespace) {
@@ -415,9 +414,6 @@ public final class DdlStatement {
     public void fill(Relation table, Index index, String command) {
         if (table.isPartitioned()) {
             return;
-        }
-        if (backend().isRestoringDump() && !StorageTransfer.isEmpty(table, context.transaction())) {
-            context.env().checkRestoredStems(table);
         }
         var progress = context.env().session().progress();
         progress.begin(

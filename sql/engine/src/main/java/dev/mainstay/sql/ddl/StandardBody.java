@@ -109,7 +109,7 @@ public final class StandardBody {
                                 routine.inputTypes(),
                                 RoutineExecutor.parameters(routine, outer.catalog()))
                         .withSchemas(outer.schemas())
-                        .withIsFromDump(outer.isFromDump());
+                        .withIsOfDdl(outer.isOfDdl());
         return Analyzer.forDefinitions(context).analyze(statement);
     }
 }

@@ -13,10 +13,10 @@ import dev.mainstay.sql.catalog.NotNullConstraint;
 import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.RoleMembership;
-import dev.mainstay.sql.catalog.RoleSettings;
 import dev.mainstay.sql.catalog.Shape18;
 import dev.mainstay.sql.catalog.StoredStems;
 import dev.mainstay.sql.catalog.Subscription;
+import dev.mainstay.sql.catalog.VersionDefaults;
 import dev.mainstay.sql.kind.AclKind;
 import dev.mainstay.sql.kind.AclPrivilege;
 import dev.mainstay.sql.kind.DdlRules;
@@ -37,7 +37,9 @@ final class DumpLosses {
 
     /// Returns the objects that a dump of these relations would change or drop, such as `virtual
     /// generated column a of table t`. Any of them fails the dump.
-    static List<String> changedObjects(CatalogView catalog, List<Relation> dumped) {
+    static List<String> changedObjects(
+            CatalogView catalog, List<Relation> dumped, VersionDefaults versions) {
+        boolean hasRules18 = versions.is18(catalog, catalog.databaseOid(), DdlRules.SETTING);
         var changed = new ArrayList<String>();
         dumped.forEach(table -> changed.addAll(changedColumns(catalog, table)));
         for (var table : dumped) {
@@ -50,15 +52,14 @@ final class DumpLosses {
                                             .formatted(index.name(), table.name())));
             table.triggers().stream()
                     .filter(trigger ->
-                            trigger.isDeferrable()
-                                    && (trigger.runsAsWriter()
-                                            || isSetTo18(catalog, DdlRules.SETTING)))
+                            trigger.isDeferrable() && (trigger.runsAsWriter() || hasRules18))
                     .forEach(trigger ->
                             changed.add(
                                     "the role of deferred trigger %s of table %s"
                                             .formatted(trigger.name(), table.name())));
         }
-        changed.addAll(changedNotNullNames(catalog, dumped));
+        boolean reports18 = versions.is18(catalog, catalog.databaseOid(), ServerVersion.SETTING);
+        changed.addAll(changedNotNullNames(catalog, dumped, reports18 || hasRules18));
         return changed;
     }
 
@@ -88,9 +89,8 @@ final class DumpLosses {
 
     /// PostgreSQL 15 accepts a name for NOT NULL and discards it. So a name counts only in a
     /// database that is set up for 18.
-    private static List<String> changedNotNullNames(CatalogView catalog, List<Relation> dumped) {
-        boolean hasNames =
-                isSetTo18(catalog, ServerVersion.SETTING) || isSetTo18(catalog, DdlRules.SETTING);
+    private static List<String> changedNotNullNames(
+            CatalogView catalog, List<Relation> dumped, boolean hasNames) {
         var ofDomains =
                 NotNullConstraint.withDetails(catalog).filter(one -> one.column().number() == 0);
         return Stream.concat(
@@ -102,13 +102,10 @@ final class DumpLosses {
                 .toList();
     }
 
-    private static boolean isSetTo18(CatalogView catalog, String setting) {
-        return "18".equals(RoleSettings.inDatabase(catalog, catalog.databaseOid(), setting));
-    }
-
     /// Returns what pg_dump 18 keeps of a relation even in the shape of 15, and older versions may
     /// not.
-    static List<String> changedByOlderPrograms(CatalogView catalog, Relation table) {
+    static List<String> changedByOlderPrograms(
+            CatalogView catalog, Relation table, VersionDefaults versions) {
         var changed = new ArrayList<String>();
         var grants = catalog.grants(BuiltInObjects.CLASS_RELATION, table.oid(), 0);
         if (grants != null && needsNewerDump(grants.list())) {
@@ -122,8 +119,8 @@ final class DumpLosses {
             changed.add("GENERATED ALWAYS in the partitions of table " + table.name());
         }
         // A restore takes the stems in a script of these programs for those of 15.
-        if (!catalog.currentDatabase().stemmerVersion().equals("15")
-                && StoredStems.areIn(table, catalog)) {
+        if (!versions.stemmerVersion(catalog.currentDatabase()).equals("15")
+                && StoredStems.areDumped(table, catalog)) {
             changed.add("the text search stems of PostgreSQL 18 in " + table.name());
         }
         return changed;

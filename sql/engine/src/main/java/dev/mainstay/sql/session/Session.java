@@ -27,14 +27,12 @@ public final class Session implements AutoCloseable {
 
     private final SessionContext context;
     private final PortalRunner portals;
-    private final DumpGuard dumpGuard;
     private final StatementLog log;
     public final SessionActivity activity;
 
     Session(SessionContext context) {
         this.context = context;
         this.portals = new PortalRunner(context);
-        this.dumpGuard = new DumpGuard(context);
         this.log = context.log.statements;
         this.activity = new SessionActivity(context);
     }
@@ -101,7 +99,7 @@ public final class Session implements AutoCloseable {
         if (commands != null && commands.run(text)) {
             return;
         }
-        dumpGuard.check(text);
+        context.dumps.check(text);
         var sources = context.interrupts.timed(() -> parseClientText(text));
         log.query(text, sources);
         if (sources.isEmpty()) {

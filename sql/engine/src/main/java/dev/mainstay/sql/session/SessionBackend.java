@@ -1,6 +1,7 @@
 package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.VersionDefaults;
 import dev.mainstay.sql.kind.DdlRules;
 import dev.mainstay.sql.service.Backend;
 import dev.mainstay.sql.service.Cluster;
@@ -15,9 +16,6 @@ public final class SessionBackend implements Backend {
     private static final long EPOCH_MICROS = 946_684_800_000_000L;
 
     private final SessionContext context;
-
-    /// [DumpGuard] sets it.
-    boolean isDumping;
 
     SessionBackend(SessionContext context) {
         this.context = context;
@@ -132,17 +130,22 @@ public final class SessionBackend implements Backend {
 
     @Override
     public boolean isRestoringDump() {
-        return context.settings.hasDumpPreamble();
+        return context.dumps.isRestoring();
     }
 
     @Override
-    public boolean isRestoringNewerDump() {
-        return context.settings.hasNewerDumpPreamble();
+    public void checkRestoredMeaning(String statement, boolean hasMeaningOf17) {
+        context.dumps.checkRestoredMeaning(statement, hasMeaningOf17);
     }
 
     @Override
     public boolean isDumping() {
-        return isDumping;
+        return context.dumps.isDumping();
+    }
+
+    @Override
+    public VersionDefaults versionDefaults() {
+        return new VersionDefaults(context.node.transactions().store().initialVersion());
     }
 
     @Override

@@ -74,6 +74,7 @@ public final class SessionContext {
     public final SessionIdentity identity;
     public final SettingHooks settingHooks = new SettingHooks(this);
     public final SessionBackend backend = new SessionBackend(this);
+    public final DumpGuard dumps = new DumpGuard(this);
     public final HeldAdvisoryLocks locks;
     public final SessionLocks sessionLocks;
     public final SessionSlots slots = new SessionSlots(this);

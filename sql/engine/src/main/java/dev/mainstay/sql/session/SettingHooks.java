@@ -1,10 +1,14 @@
 package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.catalog.PgDatabase;
+import dev.mainstay.sql.catalog.RoleSettings;
+import dev.mainstay.sql.catalog.VersionDefaults;
 import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.kind.DdlRules;
 import dev.mainstay.sql.service.Cluster;
 import dev.mainstay.sql.setting.AsOfSetting;
 import dev.mainstay.sql.setting.LsnSetting;
+import dev.mainstay.sql.setting.ServerVersion;
 import dev.mainstay.sql.setting.SessionSettings;
 import dev.mainstay.sql.setting.Setting;
 import dev.mainstay.sql.setting.SettingList;
@@ -69,7 +73,7 @@ public final class SettingHooks implements SessionSettings.Session {
                 yield catalog.currentDatabase().shownCtype(catalog);
             }
             case PgDatabase.STEMMER_VERSION ->
-                    context.env.latestCatalog().currentDatabase().stemmerVersion();
+                    versions().stemmerVersion(context.env.latestCatalog().currentDatabase());
             case "archive_mode" -> onOff(!context.settings.get("ha.archive").isEmpty());
             case "max_connections" -> Integer.toString(context.node.limit());
             case "primary_conninfo" -> primary();
@@ -91,6 +95,26 @@ public final class SettingHooks implements SessionSettings.Session {
     @Override
     public Map<String, String> systemValues() {
         return context.node.catalog().system();
+    }
+
+    @Override
+    public @Nullable String versionDefault(String name) {
+        var value =
+                switch (name) {
+                    case ServerVersion.SETTING, PgDatabase.STEMMER_VERSION ->
+                            Integer.toString(versions().initial());
+                    case DdlRules.SETTING -> context.settings.get(ServerVersion.SETTING);
+                    case VersionDefaults.CREATEROLE_RULES ->
+                            versions().is18(context.env.latestCatalog(), RoleSettings.SYSTEM, name)
+                                    ? "18"
+                                    : "15";
+                    default -> null;
+                };
+        return value != null && versions().followVersion() ? value : null;
+    }
+
+    private VersionDefaults versions() {
+        return context.backend.versionDefaults();
     }
 
     private static String onOff(boolean isOn) {

@@ -9,6 +9,7 @@ import dev.mainstay.sql.catalog.DefaultGrants;
 import dev.mainstay.sql.catalog.PgDatabase;
 import dev.mainstay.sql.catalog.RoleSettings;
 import dev.mainstay.sql.catalog.StoredStems;
+import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.kind.AclKind;
 import dev.mainstay.sql.setting.ServerVersion;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
@@ -178,7 +179,7 @@ final class ObjectTables {
     }
 
     static void settings(SystemScan request) {
-        for (var settings : withStemmers(request.catalog(), request.env().isDumping())) {
+        for (var settings : withStemmers(request.catalog(), request.env())) {
             if (settings.database() != RoleSettings.SYSTEM) {
                 request.add(
                         new SystemRowBuilder(3)
@@ -192,32 +193,30 @@ final class ObjectTables {
     /// Returns the stored settings, and the stemmers of each database whose reported version
     /// implies others. pg_dump also sees them if its database stores stems. So a dump that creates
     /// the database keeps its stemmers.
-    private static List<RoleSettings> withStemmers(CatalogView catalog, boolean isDumping) {
+    private static List<RoleSettings> withStemmers(CatalogView catalog, Env env) {
+        var versions = env.versionDefaults();
         var all = new LinkedHashMap<List<Integer>, RoleSettings>();
         for (var object : catalog.objects(CatalogPrefix.ROLE_SETTINGS)) {
             var settings = (RoleSettings) object;
             all.put(List.of(settings.database(), settings.role()), settings);
         }
         for (var database : catalog.databases()) {
-            var own = RoleSettings.stored(catalog, database.oid(), ServerVersion.SETTING);
-            var reported = RoleSettings.inDatabase(catalog, database.oid(), ServerVersion.SETTING);
+            boolean reports18 = versions.is18(catalog, database.oid(), ServerVersion.SETTING);
             boolean isNeeded =
-                    isDumping
+                    env.isDumping()
                             && database.oid() == catalog.databaseOid()
                             && catalog.relations().stream()
-                                    .anyMatch(table -> StoredStems.areIn(table, catalog));
+                                    .anyMatch(table -> StoredStems.areDumped(table, catalog));
             if (database.allowsConnections()
                     && (isNeeded
                             || database.findsBothStems()
-                            || (database.hasStems18()
-                                    ? !"18".equals(own)
-                                    : "18".equals(reported)))) {
+                            || versions.hasStems18(database) != reports18)) {
                 var key = List.of(database.oid(), 0);
                 var known = all.get(key);
                 var values =
                         new LinkedHashMap<String, String>(
                                 known == null ? Map.of() : known.values());
-                values.put(PgDatabase.STEMMER_VERSION, database.stemmerVersion());
+                values.put(PgDatabase.STEMMER_VERSION, versions.stemmerVersion(database));
                 all.put(key, new RoleSettings(database.oid(), 0, values));
             }
         }

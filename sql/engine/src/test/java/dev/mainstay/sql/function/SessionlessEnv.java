@@ -1,6 +1,7 @@
 package dev.mainstay.sql.function;
 
 import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.VersionDefaults;
 import dev.mainstay.sql.engine.SqlEngine;
 import dev.mainstay.sql.service.EngineServices;
 import dev.mainstay.sql.service.OneNodeCluster;
@@ -30,6 +31,11 @@ public interface SessionlessEnv extends Env {
     @Override
     default boolean isDumping() {
         return false;
+    }
+
+    @Override
+    default VersionDefaults versionDefaults() {
+        return new VersionDefaults(15);
     }
 
     @Override

@@ -74,6 +74,9 @@ public final class MemoryReplica implements ReplicatedStore {
     /// Whether the cluster says that it is fenced. Commits succeed all the same.
     public volatile boolean isReadOnly;
 
+    /// The recorded answers are those of PostgreSQL 15. A test sets it before the first session.
+    public volatile int initialVersion = 15;
+
     /// What the node tells clients: its cluster, and the members from itself to the leader.
     public volatile long clusterId = 1;
 
@@ -196,6 +199,11 @@ public final class MemoryReplica implements ReplicatedStore {
     @Override
     public boolean allows(Feature feature) {
         return feature.format() <= format;
+    }
+
+    @Override
+    public int initialVersion() {
+        return initialVersion;
     }
 
     /// Sets the group's format as this node sees it, as during an upgrade.

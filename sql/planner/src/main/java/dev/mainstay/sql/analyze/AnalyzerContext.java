@@ -14,8 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// @param schemas receives each schema that the statement itself names, but none that only a view
 ///   or a default names
 /// @param relations receives each table and view whose name is looked up
-/// @param isFromDump whether the statement restores a definition that an earlier release may have
-///   accepted
+/// @param isOfDdl whether the text belongs to a DDL statement
 public record AnalyzerContext(
         CatalogView catalog,
         Formats formats,
@@ -24,7 +23,7 @@ public record AnalyzerContext(
         IntConsumer schemas,
         IntConsumer relations,
         PastTables past,
-        boolean isFromDump) {
+        boolean isOfDdl) {
 
     public AnalyzerContext(
             CatalogView catalog,
@@ -54,32 +53,25 @@ public record AnalyzerContext(
 
     public AnalyzerContext withSchemas(IntConsumer told) {
         return new AnalyzerContext(
-                catalog, formats, parameterTypes, variables, told, relations, past, isFromDump);
+                catalog, formats, parameterTypes, variables, told, relations, past, isOfDdl);
     }
 
     public AnalyzerContext withRelations(IntConsumer told) {
         return new AnalyzerContext(
-                catalog, formats, parameterTypes, variables, schemas, told, past, isFromDump);
+                catalog, formats, parameterTypes, variables, schemas, told, past, isOfDdl);
     }
 
     AnalyzerContext withParameters(List<Integer> types, @Nullable VariableResolver named) {
         return new AnalyzerContext(
-                catalog, formats, types, named, schemas, relations, past, isFromDump);
+                catalog, formats, types, named, schemas, relations, past, isOfDdl);
     }
 
     public AnalyzerContext withPast(PastTables tables) {
         return new AnalyzerContext(
-                catalog,
-                formats,
-                parameterTypes,
-                variables,
-                schemas,
-                relations,
-                tables,
-                isFromDump);
+                catalog, formats, parameterTypes, variables, schemas, relations, tables, isOfDdl);
     }
 
-    public AnalyzerContext withIsFromDump(boolean is) {
+    public AnalyzerContext withIsOfDdl(boolean is) {
         return new AnalyzerContext(
                 catalog, formats, parameterTypes, variables, schemas, relations, past, is);
     }

@@ -20,8 +20,6 @@ import org.jspecify.annotations.Nullable;
 /// NULLIF.
 final class ComparisonAnalyzer {
 
-    private static final List<String> EQUAL = List.of("=");
-
     private ComparisonAnalyzer() {}
 
     static Expr analyze(QueryScope scope, AExpr operation) {
@@ -98,7 +96,7 @@ final class ComparisonAnalyzer {
         var result =
                 first instanceof Expr.Row a && second instanceof Expr.Row b
                         ? distinctRows(scope, operation, a.fields(), b.fields(), location)
-                        : distinct(scope, operation.name(), first, second, location);
+                        : distinct(scope, impliedName(operation), first, second, location);
         return isNot ? new Expr.Bool(BoolKind.NOT, List.of(result), location) : result;
     }
 
@@ -113,6 +111,14 @@ final class ComparisonAnalyzer {
         return call;
     }
 
+    /// Stored SQL may have bound the name of the operator.
+    private static List<String> impliedName(AExpr operation) {
+        var name = operation.name();
+        return name.isEmpty() || name.equals(OperatorLookup.IMPLIED_EQUAL)
+                ? OperatorLookup.IMPLIED_EQUAL
+                : name;
+    }
+
     private static SqlException mustYieldBoolean(String construct, int location) {
         return SqlErrors.typeMismatch(construct + " requires = operator to yield boolean")
                 .at(location);
@@ -125,7 +131,7 @@ final class ComparisonAnalyzer {
         }
         var pairs = new ArrayList<Expr>();
         for (int i = 0; i < left.size(); i++) {
-            pairs.add(distinct(scope, operation.name(), left.get(i), right.get(i), location));
+            pairs.add(distinct(scope, impliedName(operation), left.get(i), right.get(i), location));
         }
         return switch (pairs.size()) {
             case 0 -> new Expr.Const(Oids.BOOL, -1, false, location);
@@ -137,7 +143,7 @@ final class ComparisonAnalyzer {
     private static Expr nullIf(QueryScope scope, AExpr operation, int location) {
         var left = left(scope, operation);
         var right = ExpressionAnalyzer.analyze(scope, operation.rexpr());
-        var name = operation.name().isEmpty() ? EQUAL : operation.name();
+        var name = impliedName(operation);
         var call =
                 (Expr.OperatorCall)
                         scope.analysis.operators.call(

@@ -30,7 +30,10 @@ final class ConditionalAnalyzer {
                 var value = new Expr.CaseValue(operand.type(), operand.typmod());
                 condition =
                         analysis.operators.call(
-                                List.of("="), value, condition, when.location() + 1);
+                                OperatorLookup.IMPLIED_EQUAL,
+                                value,
+                                condition,
+                                when.location() + 1);
             }
             conditions.add(analysis.coercions.toBoolean(condition, "CASE/WHEN"));
             results.add(ExpressionAnalyzer.analyze(scope, when.result()));

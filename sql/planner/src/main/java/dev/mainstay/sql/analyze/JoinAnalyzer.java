@@ -146,7 +146,7 @@ final class JoinAnalyzer {
             var b = right.top().columns().get(find(right.top(), name, "right"));
             var equal =
                     scope.analysis.operators.call(
-                            List.of("="),
+                            OperatorLookup.IMPLIED_EQUAL,
                             ColumnLookup.variable(a, 0, 0),
                             ColumnLookup.variable(b, 0, 0),
                             0);

@@ -21,6 +21,10 @@ import org.jspecify.annotations.Nullable;
 /// `parse_oper.c`.
 final class OperatorLookup {
 
+    /// The name of the operator that IS DISTINCT FROM, NULLIF, CASE and USING call. It is told from
+    /// a written `=` by its identity.
+    static final List<String> IMPLIED_EQUAL = List.of("=");
+
     private final AnalysisState analysis;
     private final TypeCatalog types;
 
@@ -224,7 +228,7 @@ final class OperatorLookup {
             analysis.reportSchema(schema);
             return OperatorCatalog.visible(catalog, name.getLast(), List.of(namespace));
         }
-        if (analysis.isStoredText() || isEqualityOfDump(name)) {
+        if (analysis.isStoredText() || isImpliedWithoutPath(name)) {
             // IS DISTINCT FROM, NULLIF, CASE and USING have no place for the schema of `citext`'s
             // `=`.
             return OperatorCatalog.named(catalog, name.getLast()).stream()
@@ -235,11 +239,12 @@ final class OperatorLookup {
                 catalog, name.getLast(), OperatorCatalog.searchPath(catalog, analysis.searchPath));
     }
 
-    /// Returns whether the name is `=` in a definition that a dump restores with its empty search
-    /// path. A dump casts the operands wherever it means the `=` of another type.
-    private boolean isEqualityOfDump(List<String> name) {
-        return analysis.context.isFromDump()
-                && analysis.catalog.creationNamespace() == 0
-                && name.getLast().equals("=");
+    /// Returns whether the name is an implied `=` in DDL that runs with an empty search path. Such
+    /// DDL qualifies every name that it can, and casts the operands if it means another `=`.
+    @SuppressWarnings("ReferenceEquality")
+    private boolean isImpliedWithoutPath(List<String> name) {
+        return name == IMPLIED_EQUAL
+                && analysis.context.isOfDdl()
+                && analysis.catalog.creationNamespace() == 0;
     }
 }

@@ -39,7 +39,7 @@ final class QueryCollations {
 
     private @Nullable List<DerivedCollation> results;
 
-    /// Whether the level comes from SQL in the catalog, or from its dump.
+    /// Whether the level comes from SQL in the catalog.
     private final boolean isStored;
 
     QueryCollations(AnalysisState analysis, Query query) {
@@ -53,9 +53,7 @@ final class QueryCollations {
         this.parent = parent;
         this.levels = parent == null ? new IdentityHashMap<>() : parent.levels;
         isStored =
-                parent == null
-                        ? analysis.isStoredText() || analysis.context.isFromDump()
-                        : parent.isStored || parent.isView(query);
+                parent == null ? analysis.isStoredText() : parent.isStored || parent.isView(query);
     }
 
     private boolean isView(Query subquery) {

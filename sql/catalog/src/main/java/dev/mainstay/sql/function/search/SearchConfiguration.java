@@ -38,19 +38,20 @@ final class SearchConfiguration {
     private final @Nullable SearchConfiguration otherStems;
 
     private SearchConfiguration(
-            CatalogView catalog, TextSearchObject configuration, boolean hasOtherStems) {
-        var database = catalog.database(catalog.databaseOid());
+            CatalogView catalog,
+            TextSearchObject configuration,
+            boolean hasStems18,
+            boolean findsBoth) {
         otherStems =
-                !hasOtherStems && database != null && database.findsBothStems()
-                        ? new SearchConfiguration(catalog, configuration, true)
+                findsBoth
+                        ? new SearchConfiguration(catalog, configuration, !hasStems18, false)
                         : null;
         isAscii = catalog.hasAsciiCtype();
         var dictionaries = new HashMap<Integer, SearchDictionary>();
         for (int oid : configuration.dictionaries()) {
             dictionaries.put(
                     oid,
-                    SearchDictionary.of(
-                            get(catalog, Kind.DICTIONARY, oid), catalog, hasOtherStems));
+                    SearchDictionary.of(get(catalog, Kind.DICTIONARY, oid), catalog, hasStems18));
         }
         byToken =
                 Arrays.stream(TokenType.values())
@@ -66,18 +67,27 @@ final class SearchConfiguration {
     static SearchConfiguration of(Env env, @Nullable Object regconfig) {
         var catalog = env.catalog();
         int oid = (int) int8(regconfig);
+        var versions = env.versionDefaults();
         return catalog.derived(
-                "text search " + oid,
+                "text search " + oid + " at " + versions.initial(),
                 () ->
                         new SearchConfiguration(
-                                catalog, get(catalog, Kind.CONFIGURATION, oid), false));
+                                catalog,
+                                get(catalog, Kind.CONFIGURATION, oid),
+                                versions.hasStems18(catalog.currentDatabase()),
+                                catalog.currentDatabase().findsBothStems()));
     }
 
     static SearchDictionary dictionary(Env env, int oid) {
         var catalog = env.catalog();
+        var versions = env.versionDefaults();
         return catalog.derived(
-                "dictionary " + oid,
-                () -> SearchDictionary.of(get(catalog, Kind.DICTIONARY, oid), catalog));
+                "dictionary " + oid + " at " + versions.initial(),
+                () ->
+                        SearchDictionary.of(
+                                get(catalog, Kind.DICTIONARY, oid),
+                                catalog,
+                                versions.hasStems18(catalog.currentDatabase())));
     }
 
     /// Returns the regconfig of `default_text_search_config`.

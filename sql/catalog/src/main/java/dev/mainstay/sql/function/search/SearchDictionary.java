@@ -29,17 +29,11 @@ public record SearchDictionary(Function<String, @Nullable String> lexizer, boole
     }
 
     /// Makes a dictionary from its descriptor, and throws if its options are wrong.
-    public static SearchDictionary of(TextSearchObject dictionary, CatalogView catalog) {
-        return of(dictionary, catalog, false);
-    }
-
-    /// @param hasOtherStems whether to take the version of the stemmers that the database does not
-    ///   have
-    static SearchDictionary of(
-            TextSearchObject dictionary, CatalogView catalog, boolean hasOtherStems) {
+    ///
+    /// @param hasStems18 whether to take the stemmers of PostgreSQL 18, and not those of 15
+    public static SearchDictionary of(
+            TextSearchObject dictionary, CatalogView catalog, boolean hasStems18) {
         boolean isAscii = catalog.hasAsciiCtype();
-        var database = catalog.database(catalog.databaseOid());
-        boolean hasStems18 = database != null && database.hasStems18() != hasOtherStems;
         var options = OptionList.parse(dictionary.options());
         return switch (dictionary.parent()) {
             case BuiltInTextSearch.SIMPLE_TEMPLATE ->

@@ -58,7 +58,7 @@ public final class DatabaseDdl {
                                         template.ctypeInUse(ddl.view()),
                                         template.icuLocale(),
                                         null,
-                                        template.hasStems18(),
+                                        template.hasOtherStems(),
                                         template.areStemsChosen(),
                                         template.findsBothStems()))
                         .refreshed();

@@ -95,7 +95,7 @@ public final class DatabaseOptions {
                 ctype,
                 icuLocale(database.icuLocale()),
                 database.collatorVersion(),
-                database.hasStems18(),
+                database.hasOtherStems(),
                 database.areStemsChosen(),
                 database.findsBothStems());
     }

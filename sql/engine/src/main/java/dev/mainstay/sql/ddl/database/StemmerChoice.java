@@ -7,8 +7,8 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.PgDatabase;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.catalog.RoleSettings;
 import dev.mainstay.sql.catalog.StoredStems;
+import dev.mainstay.sql.catalog.VersionDefaults;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.StoredSettings;
 import dev.mainstay.sql.error.SqlErrors;
@@ -22,16 +22,25 @@ import java.util.List;
 public final class StemmerChoice {
 
     private final DdlStatement ddl;
+    private final VersionDefaults versions;
 
     public StemmerChoice(DdlStatement ddl) {
         this.ddl = ddl;
+        versions = ddl.backend().versionDefaults();
     }
 
     void afterCreate(PgDatabase database, PgDatabase template) {
-        if (!database.hasStems18()
+        if (!versions.hasStems18(database)
                 && differsFromVersion(database)
                 && relations(template).isEmpty()) {
             followVersion(database);
+        }
+    }
+
+    /// Call it when ALTER SYSTEM has set or reset `ha.postgres_version`.
+    public void afterClusterVersionChange() {
+        if (versions.followVersion()) {
+            ddl.view().databases().forEach(database -> afterVersionChange(database.oid()));
         }
     }
 
@@ -67,11 +76,11 @@ public final class StemmerChoice {
                     .withHint("Available values: 15, 18, both.");
         }
         var changed =
-                database.withHasStems18(isBoth ? database.hasStems18() : value.equals("18"))
+                (isBoth ? database : versions.withStems18(database, value.equals("18")))
                         .withFindsBothStems(isBoth)
                         .withAreStemsChosen(true);
-        if (!value.equals(database.stemmerVersion())) {
-            checkStoredRows(database, changed.hasStems18() != database.hasStems18());
+        if (!value.equals(versions.stemmerVersion(database))) {
+            checkStoredRows(database, changed.hasOtherStems() != database.hasOtherStems());
         }
         ddl.put(changed);
     }
@@ -102,12 +111,13 @@ public final class StemmerChoice {
     }
 
     private boolean differsFromVersion(PgDatabase database) {
-        var version = RoleSettings.inDatabase(ddl.view(), database.oid(), ServerVersion.SETTING);
-        return !database.areStemsChosen() && database.hasStems18() != "18".equals(version);
+        return !database.areStemsChosen()
+                && versions.hasStems18(database)
+                        != versions.is18(ddl.view(), database.oid(), ServerVersion.SETTING);
     }
 
     private void followVersion(PgDatabase database) {
-        ddl.put(database.withHasStems18(!database.hasStems18()));
+        ddl.put(database.withHasOtherStems(!database.hasOtherStems()));
     }
 
     /// Returns the committed relations of a database, and those of the running transaction.

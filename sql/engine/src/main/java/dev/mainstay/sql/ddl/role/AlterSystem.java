@@ -3,8 +3,10 @@ package dev.mainstay.sql.ddl.role;
 import dev.mainstay.sql.ast.Expression.AConst;
 import dev.mainstay.sql.ast.SessionStmt.VariableSetStmt;
 import dev.mainstay.sql.catalog.RoleSettings;
+import dev.mainstay.sql.catalog.VersionDefaults;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.StoredSettings;
+import dev.mainstay.sql.ddl.database.StemmerChoice;
 import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
@@ -70,6 +72,8 @@ public final class AlterSystem {
             warnOfUnknownMembers(statement);
         } else if (name != null && name.equalsIgnoreCase("ha.archive")) {
             checkDirectory(statement);
+        } else if (RoleDdl.changesVersion(statement)) {
+            new StemmerChoice(ddl).afterClusterVersionChange();
         }
     }
 
@@ -105,7 +109,7 @@ public final class AlterSystem {
         if (OF_COMMITS.contains(name)) {
             return "A commit must mean the same whichever member leads.";
         }
-        if (name.equals(RolePermissions.RULES)) {
+        if (name.equals(VersionDefaults.CREATEROLE_RULES)) {
             return "All members have the same roles.";
         }
         if (name.startsWith("ha.archive") || name.equals("archive_timeout")) {

@@ -396,14 +396,10 @@ public final class GrantDdl {
         return isTable && isWhole ? list.withoutMaintainOfOwner() : list;
     }
 
-    /// Returns whether MAINTAIN is a privilege like any other, as it is since PostgreSQL 17. A
-    /// session that has chosen no rules follows the reported version, unless it restores an older
-    /// dump.
+    /// Returns whether MAINTAIN is a privilege like any other, as it is since PostgreSQL 17.
     private boolean isExact() {
         var rules = ddl.backend().ddlRules();
-        return rules == DdlRules.AUTO
-                ? ddl.view().hasShape18() && !ddl.backend().isRestoringDump()
-                : rules.isAtLeast(DdlRules.V17);
+        return rules == DdlRules.AUTO ? ddl.view().hasShape18() : rules.isAtLeast(DdlRules.V17);
     }
 
     /// Revokes privileges on a table. In PostgreSQL 15 no REVOKE keeps an owner from maintaining
@@ -411,6 +407,9 @@ public final class GrantDdl {
     private GrantList withoutOnTable(
             GrantStmt statement, GrantList before, Grant less, boolean keepsMark) {
         boolean isExact = isExact();
+        if (keepsMark && isAll(statement) && less.isOwnOf(before.owner())) {
+            ddl.backend().checkRestoredMeaning("REVOKE ALL from a table's owner", isExact);
+        }
         var mark = new Grant(less.grantee(), less.grantor(), MaintainGrants.IMPLIED, "");
         var list = isExact ? before.without(mark) : before;
         if (isExact

@@ -298,10 +298,13 @@ public final class RoleDdl {
             return;
         }
         set(database, role, set, String.valueOf(set.name()));
-        if (isOfDatabase
-                && (set.name() == null || ServerVersion.SETTING.equalsIgnoreCase(set.name()))) {
+        if (isOfDatabase && changesVersion(set)) {
             new StemmerChoice(ddl).afterVersionChange(database);
         }
+    }
+
+    static boolean changesVersion(VariableSetStmt set) {
+        return set.name() == null || ServerVersion.SETTING.equalsIgnoreCase(set.name());
     }
 
     /// A restore stays quiet: its settings were not chosen now, and scripts take warnings for

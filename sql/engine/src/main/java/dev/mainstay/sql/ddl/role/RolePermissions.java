@@ -6,6 +6,7 @@ import dev.mainstay.sql.ast.RoleSpec;
 import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.catalog.RoleMembership;
 import dev.mainstay.sql.catalog.RoleSettings;
+import dev.mainstay.sql.catalog.VersionDefaults;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.error.SqlErrors;
 import java.util.List;
@@ -16,9 +17,6 @@ import org.jspecify.annotations.Nullable;
 /// PostgreSQL 18 it needs the option ADMIN for every role, and passes on only the attributes that
 /// its holder has.
 public final class RolePermissions {
-
-    /// Only ALTER SYSTEM sets it, because a role could evade a value of a database or a session.
-    static final String RULES = "ha.createrole_rules";
 
     private final DdlStatement ddl;
     private final Role user;
@@ -35,7 +33,9 @@ public final class RolePermissions {
     /// Returns whether the rules of PostgreSQL 18 limit the current role.
     boolean needsAdminOption() {
         return !user.isSuperuser()
-                && "18".equals(RoleSettings.stored(ddl.view(), RoleSettings.SYSTEM, RULES));
+                && ddl.backend()
+                        .versionDefaults()
+                        .is18(ddl.view(), RoleSettings.SYSTEM, VersionDefaults.CREATEROLE_RULES);
     }
 
     /// Returns whether the current role manages other roles without the option ADMIN.

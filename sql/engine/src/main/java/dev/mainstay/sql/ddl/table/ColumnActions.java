@@ -173,6 +173,12 @@ final class ColumnActions {
         if (column.defaultText() != null) {
             throw state(column, "already has a default value");
         }
+        if (table.draft.build().isPartitioned()
+                && action.def().generatedWhen() == IdentityKind.ALWAYS) {
+            ddl.backend()
+                    .checkRestoredMeaning(
+                            "GENERATED ALWAYS on a partitioned table", ddl.bindsPartitions());
+        }
         var options = new SequenceOptions(ddl, action.def().options(), true);
         var sequence =
                 new SequenceDdl(ddl)

@@ -331,7 +331,6 @@ public final class ViewDdl {
         draft.isPopulated = !statement.skipData();
         var fresh = new TableRebuild(ddl).empty(view, draft);
         if (!statement.skipData()) {
-            ddl.context.env().checkRestoredStems(view);
             var query = new Analyzer(ddl.analyzer()).readView(view);
             ddl.permissions().check(query, view.owner());
             ddl.identity()

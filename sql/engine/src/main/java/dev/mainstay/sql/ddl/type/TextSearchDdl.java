@@ -149,7 +149,7 @@ public final class TextSearchDdl {
             }
         }
         var changed = dictionary.with(OptionList.format(options), Map.of());
-        SearchDictionary.of(changed, ddl.view());
+        SearchDictionary.of(changed, ddl.view(), false);
         return changed;
     }
 

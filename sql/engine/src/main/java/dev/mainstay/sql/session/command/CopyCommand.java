@@ -194,10 +194,9 @@ final class CopyCommand {
         }
         load.finish();
         reader.finish();
-        if (rows > 0) {
-
+        if (rows > 0 && context.dumps.isRestoring()) {
             // Not before the data: psql would take the lines of a refused COPY for statements.
-            context.env.checkRestoredStems(table);
+            context.dumps.checkRestoredStems(table);
         }
         return RunningStatement.done("COPY " + rows);
     }

@@ -169,9 +169,9 @@ public final class StatementDispatcher implements Dispatcher {
             return query(context.compiler.refresh(compiled), statement, arguments);
         }
         if (statement instanceof PreparableStmt.InsertStmt insert
-                && context.settings.hasDumpPreamble()
+                && context.dumps.isRestoring()
                 && !context.isInside()) {
-            context.env.checkRestoredStems(
+            context.dumps.checkRestoredStems(
                     context.engine().relation(insert.relation(), context.work()));
         }
         var tag =

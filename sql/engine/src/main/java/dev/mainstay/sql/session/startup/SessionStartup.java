@@ -49,10 +49,7 @@ public final class SessionStartup {
             context.settings.setDefaultUnchecked("role", "none");
             context.warn(e.state(), String.valueOf(e.getMessage()));
         }
-        if (startupParameters.getOrDefault("application_name", "").matches("pg_dump(all)?")) {
-            // pg_dump turns the timeout off itself only if the server reports version 17 or later.
-            context.settings.setDefaultUnchecked("transaction_timeout", "0");
-        }
+        context.dumps.liftTransactionTimeout(startupParameters);
         startupParameters.forEach(context.settings::setDefault);
         context.identity.checkRole(catalog, context.settings.get("role"));
         if (context.login.serverPort() != 0) {

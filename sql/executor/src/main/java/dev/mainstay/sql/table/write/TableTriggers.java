@@ -2,7 +2,6 @@ package dev.mainstay.sql.table.write;
 
 import dev.mainstay.sql.catalog.ColumnMap;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.catalog.RoleSettings;
 import dev.mainstay.sql.catalog.Trigger;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
@@ -436,10 +435,10 @@ public final class TableTriggers {
     private boolean runsAsWriter(Trigger trigger) {
         var catalog = execution.catalog();
         return trigger.runsAsWriter()
-                || "18"
-                        .equals(
-                                RoleSettings.inDatabase(
-                                        catalog, catalog.databaseOid(), DdlRules.SETTING));
+                || execution
+                        .env()
+                        .versionDefaults()
+                        .is18(catalog, catalog.databaseOid(), DdlRules.SETTING);
     }
 
     private @Nullable TransitionRows transitionRows(TriggerEvent event) {

@@ -76,6 +76,11 @@ public interface ReplicatedStore {
         }
     }
 
+    /// Returns the major version of PostgreSQL with which the cluster was founded, or 0 if release
+    /// 0.5 or older has founded it. The answer never changes. Waits while the cluster is being
+    /// founded.
+    int initialVersion();
+
     /// Returns the size above which a row's largest values are stored outside the row.
     default int rowBytesMax() {
         return Thresholds.of(8 << 10, 3);
