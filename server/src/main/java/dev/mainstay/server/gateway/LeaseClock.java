@@ -95,6 +95,7 @@ final class LeaseClock implements LeaseListener {
 
     /// Starts tracking grants and ends, because this node leads in `newTerm`. [#load] must follow.
     void lead(long newTerm) {
+        assert newTerm > 0 : "no lease would get a clock in term " + newTerm;
         lock.lock();
         try {
             clear();
@@ -141,6 +142,7 @@ final class LeaseClock implements LeaseListener {
     }
 
     private void start(long lease, long ttlSeconds, long now) {
+        assert lock.isHeldByCurrentThread() : "the lease " + lease + " starts without the lock";
         var deadline = new Deadline(lease, ttlSeconds, now);
         var before = deadlines.put(lease, deadline);
         if (before != null) {
@@ -186,6 +188,8 @@ final class LeaseClock implements LeaseListener {
             if (deadline != null) {
                 queue.remove(deadline);
             }
+            assert queue.size() <= deadlines.size()
+                    : "the lease " + lease + " may be due after its end";
             if (isLoading) {
                 endedWhileLoading.add(lease);
             }
@@ -250,6 +254,9 @@ final class LeaseClock implements LeaseListener {
                     return false;
                 }
                 var deadline = queue.removeFirst();
+                assert !deadline.isExpiring : "the lease " + deadline.lease + " is due twice";
+                assert deadline.equals(deadlines.get(deadline.lease))
+                        : "the lease " + deadline.lease + " is due by the time of an earlier grant";
                 if (deadline.at - now <= 0) {
                     deadline.isExpiring = true;
                     due.leases.add(deadline.lease);
@@ -290,7 +297,8 @@ final class LeaseClock implements LeaseListener {
         lock.lock();
         try {
             var deadline = deadlines.get(lease);
-            if (term == ofTerm && deadline != null) {
+            // The lease may have been granted again meanwhile. That deadline is still queued.
+            if (term == ofTerm && deadline != null && deadline.isExpiring) {
                 deadline.isExpiring = false;
                 // Queue it behind the leases that are already due, whose expiry may be accepted.
                 deadline.checkAt = nanos.getAsLong();

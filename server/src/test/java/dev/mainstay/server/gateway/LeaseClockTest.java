@@ -117,6 +117,20 @@ class LeaseClockTest {
     }
 
     @Test
+    void aRefusalThatComesAfterANewGrant_letsNoLaterGrantExpireEarly() {
+        lead(3, 1);
+        var _ = clock.takeDue(secondsFromNow(11), MANY);
+        clock.ended(1);
+        clock.granted(2, 50);
+        clock.granted(1, 100);
+        clock.expiryRefused(3, 1);
+        clock.ended(1);
+        clock.granted(1, 1_000);
+
+        assertThat(clock.takeDue(secondsFromNow(200), MANY).leases()).containsExactly(2L);
+    }
+
+    @Test
     void aRefusalFromAnEarlierTerm_saysNothingOfThisOne() {
         lead(3, 1);
         var _ = clock.takeDue(secondsFromNow(10), MANY);
