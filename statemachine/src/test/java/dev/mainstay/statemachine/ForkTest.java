@@ -10,6 +10,7 @@ import dev.mainstay.statemachine.command.Command.Fork;
 import dev.mainstay.statemachine.command.Command.PutSetting;
 import dev.mainstay.statemachine.command.Command.RaiseHistoryFloor;
 import dev.mainstay.statemachine.command.Command.Write;
+import dev.mainstay.statemachine.command.KvOp;
 import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.mvcc.Forks;
 import dev.mainstay.statemachine.mvcc.Keyspace;
@@ -55,6 +56,30 @@ class ForkTest {
             assertThat(view.history().revisionAtTime(before.micros(), 1)).isEqualTo(2);
             assertThat(view.history().lsnOf(after.revision())).isEqualTo(after.lsn());
         }
+    }
+
+    @Test
+    void aTransaction_cannotReadARevisionInTheGap() {
+        group.kv(put("a", "1"));
+        group.apply(fork(null));
+        var lost =
+                new KvOp.Range(
+                        TestGroup.prefix("a"),
+                        3,
+                        0,
+                        KvOp.SortTarget.KEY,
+                        KvOp.SortOrder.NONE,
+                        false,
+                        false,
+                        0,
+                        0,
+                        0,
+                        0);
+
+        var result = group.kv(lost);
+
+        assertThat(result.verdict())
+                .isEqualTo(new Verdict.Failed(Verdict.Failure.COMPACTED, group.revision()));
     }
 
     @Test

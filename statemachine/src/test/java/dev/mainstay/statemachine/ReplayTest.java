@@ -57,8 +57,30 @@ class ReplayTest {
                             new Verdict.Failed(Verdict.Failure.COMPACTED, 1),
                             new Verdict.Voided(1),
                             new Verdict.Expired(1),
+                            new Verdict.Postponed(1),
                             new Verdict.Started(1, 1))) {
                 assertThat(KvReplay.answers(view, txn, verdict)).isEmpty();
+            }
+        }
+    }
+
+    @Test
+    void laterSteps_seeWhatTheTransactionHasDeletedAndPut() throws Exception {
+        try (var group = new TestGroup()) {
+            group.kv(TestGroup.put("a", "1"));
+            var delete = TestGroup.delete("a");
+            var txn =
+                    group.txn(
+                            delete,
+                            delete,
+                            TestGroup.put("ab", "2"),
+                            TestGroup.range(TestGroup.prefix("a")));
+            var result = group.apply(txn);
+
+            try (var view = group.store().openReadView()) {
+                assertThat(KvReplay.answers(view, txn, result.verdict()))
+                        .usingRecursiveComparison()
+                        .isEqualTo(result.answers());
             }
         }
     }

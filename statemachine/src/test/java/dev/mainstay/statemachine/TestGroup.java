@@ -66,11 +66,15 @@ final class TestGroup implements AutoCloseable {
     }
 
     List<CommandResult> applyEntry(Command... commands) {
+        return applyEntryAt(1_000_000 * (index + 1), commands);
+    }
+
+    List<CommandResult> applyEntryAt(long micros, Command... commands) {
         var encoded = new ArrayList<ByteBuffer>();
         for (var command : commands) {
             encoded.add(ByteBuffer.wrap(CommandCodec.encode(command)));
         }
-        return store.apply(++index, TERM, 1_000_000 * index, encoded, _ -> true);
+        return store.apply(++index, TERM, micros, encoded, _ -> true);
     }
 
     CommandResult kv(KvOp... ops) {

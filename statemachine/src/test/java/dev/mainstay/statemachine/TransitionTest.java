@@ -34,6 +34,7 @@ import dev.mainstay.statemachine.command.Verdict.Failure;
 import dev.mainstay.statemachine.command.Verdict.Started;
 import dev.mainstay.statemachine.command.Verdict.Voided;
 import dev.mainstay.statemachine.feed.ChangeFeed;
+import dev.mainstay.statemachine.mvcc.ClockJumps;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.MalformedBytesException;
@@ -44,6 +45,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -560,5 +562,23 @@ class TransitionTest {
     private static Command byNodeCommand(long counter) {
         var id = new TxnId(0, (9L << TxnId.COUNTER_BITS) + counter);
         return new PutSetting(id, 1, "n" + counter, null, null);
+    }
+
+    @Test
+    void afterAClockFarAheadIsCorrected_commitsHaveTheTimeOfThatClock() {
+        long now = 1_800_000_000_000_000L;
+        long ahead = now + TimeUnit.DAYS.toMicros(30);
+        try (var wrong = new TestGroup()) {
+            wrong.applyEntryAt(ahead, wrong.txn(TestGroup.put("a", "1")));
+            wrong.applyEntryAt(ClockJumps.UNKNOWN, wrong.txn());
+            wrong.applyEntryAt(now, wrong.txn(TestGroup.put("a", "2")));
+            wrong.applyEntryAt(now + 7, wrong.txn());
+
+            try (var view = wrong.store().openReadView()) {
+                assertThat(view.position().micros()).isGreaterThan(ahead);
+                assertThat(view.history().timestampOf(wrong.revision())).isEqualTo(now);
+                assertThat(view.history().reachedMicros()).isEqualTo(now + 7);
+            }
+        }
     }
 }

@@ -85,6 +85,7 @@ final class LeaderTerm {
     /// @param index the highest index that the request carries or commits
     LeaseOffer offer(
             MemberId to, long index, boolean needsPromise, boolean mayGrant, Membership members) {
+        assert !to.equals(self) : self + " offers a lease to itself in term " + term;
         var follower = followers.computeIfAbsent(to, _ -> new Follower());
         assert !mayGrant || (needsPromise && !members.isChanging())
                 : "a lease for " + to + " without promises, or in a change of " + members;

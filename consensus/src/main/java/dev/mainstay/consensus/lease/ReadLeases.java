@@ -82,6 +82,7 @@ public final class ReadLeases {
     public ReadLeases(LocalMember local, ReadLeaseClock clock, boolean hasRunBefore) {
         this.local = local;
         this.clock = clock;
+        assert LEASE_NANOS * 1.25 <= PROMISE_NANOS : LEASE_NANOS + " may outlast " + PROMISE_NANOS;
         self = local.self().number();
         if (hasRunBefore) {
             long until = clock.waitingNanos() + PROMISE_NANOS;
@@ -164,7 +165,9 @@ public final class ReadLeases {
     }
 
     private long grantedNanos() {
-        return Math.max(0, promised.getOrDefault(self, NEVER) - clock.waitingNanos());
+        long nanos = Math.max(0, promised.getOrDefault(self, NEVER) - clock.waitingNanos());
+        assert nanos <= PROMISE_NANOS : "a restart would forget a grant of " + nanos + " ns";
+        return nanos;
     }
 
     public synchronized Promises promises() {
@@ -206,6 +209,8 @@ public final class ReadLeases {
                 mode == LeaseMode.ALL && transfers == 0 && !members.isChanging() && leads(term);
         var state = termOf(term);
         var offer = state.offer(follower, index, mode != LeaseMode.OFF, mayGrant, members);
+        assert offer.known() >= index : offer + " hides the index " + index;
+        assert offer.holder() == 0 || (mayGrant && offer.needsPromise()) : offer + " in " + mode;
         if (offer.holder() != 0) {
             promised.merge(self, state.holdsUntil(follower), Math::max);
         }
@@ -221,6 +226,8 @@ public final class ReadLeases {
         if (leads(request.term)) {
             assert asLeader.term <= request.term : request + " replaces the later " + asLeader;
             asLeader = new Lease(request.term, state.leaseEnd(local.membership()), -1);
+            assert asLeader.until - clock.holdingNanos() <= PROMISE_NANOS
+                    : asLeader + " outlasts the promises of the followers";
         }
         notifyAll();
     }

@@ -98,6 +98,7 @@ public final class PendingCommand {
     /// finished.
     public void attemptFailed(int which, ProposalFailure lost) {
         synchronized (this) {
+            assert which > 0 && which <= attempts : id + " has had no attempt " + which;
             if (listeners == null || attempt != which) {
                 return;
             }
@@ -113,9 +114,10 @@ public final class PendingCommand {
         pending.attemptFailed(this, lost);
     }
 
-    /// Begins an attempt and returns its number; 0 if one is in flight or the command is finished.
+    /// Begins an attempt and returns its number; 0 if the command is finished.
     synchronized int beginAttempt() {
-        if (listeners == null || attempt != 0) {
+        assert attempt == 0 : id + " is sent again while attempt " + attempt + " is in flight";
+        if (listeners == null) {
             return 0;
         }
         attempts++;
@@ -211,6 +213,7 @@ public final class PendingCommand {
     /// Finishes the command after a final refusal. The outcome is still unknown if an earlier
     /// attempt is in doubt. Returns null if the command was finished already.
     synchronized @Nullable End endAfter(Refused last) {
+        assert attempt == 0 : id + " is refused, but attempt " + attempt + " may commit";
         return end(isInDoubt ? new Unknown(last.reason()) : last);
     }
 

@@ -196,6 +196,8 @@ final class Draft implements KvSpace {
     public void put(Key key, byte[] value, long lease) {
         var old = keys.get(key);
         long next = revision + 1;
+        assert lease == 0 || (old != null && old.lease() == lease) || leases.has(lease)
+                : key + " is attached to the unknown lease " + lease;
         var version = version(key, next, old, lease, value);
         leases.move(key, old == null ? 0 : old.lease(), lease);
         intents.abortExpecting(key, false);
@@ -291,6 +293,7 @@ final class Draft implements KvSpace {
     }
 
     void grantLease(long id, long seconds) {
+        assert !leases.has(id) : "the lease " + id + " is granted twice";
         leases.grant(id, seconds);
     }
 
@@ -346,6 +349,7 @@ final class Draft implements KvSpace {
         // Commits are validated against non-KV keys only, so the KV floor may pass the recent
         // bound.
         kvFloor = Math.max(kvFloor, Math.min(floor, revision));
+        assert historyFloor <= kvFloor : "the history floor " + historyFloor + " passes " + kvFloor;
     }
 
     void raiseKvFloor(long floor) {
@@ -453,6 +457,9 @@ final class Draft implements KvSpace {
     /// Records the revision at each megabyte of LSN that the command crossed, and moves the recent
     /// bound to the revision of 64 megabytes ago.
     void endCommand() {
+        assert changes.isEmpty() && intentsRevision <= revision
+                : "a command writes after revision " + revision + ", and does not commit";
+        assert lsn >= begunAt : "the LSN goes back from " + begunAt + " to " + lsn;
         long reached = lsn >> 20;
         for (long ended = (begunAt >> 20) + 1; ended <= reached; ended++) {
             noteMegabyte(ended);

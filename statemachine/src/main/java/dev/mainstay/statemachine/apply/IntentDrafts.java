@@ -110,6 +110,7 @@ final class IntentDrafts {
     /// writes.
     void stage(IntentSet earlier, SequencedMap<Key, StoredIntent> part) {
         long txn = earlier.txn();
+        assert !hasStaged(txn) : "one entry stages two parts of " + txn;
         long sum = earlier.sum();
         var victims = new TreeSet<>(earlier.victims());
         for (var entry : part.entrySet()) {
@@ -211,6 +212,8 @@ final class IntentDrafts {
 
     /// Makes a transaction's intents visible at `revision`.
     void commit(IntentSet set, long revision) {
+        assert !hasStaged(set.txn()) : set + " commits in the entry of its last part";
+        assert recent.isEmpty() || recent.getLast() < revision : revision + " follows " + recent;
         set.victims().forEach(this::discard);
         IntentRows.GUARDS.deleteBelow(set, set.to(), batch);
         remove(set.txn());

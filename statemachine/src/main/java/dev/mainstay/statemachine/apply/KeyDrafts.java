@@ -82,6 +82,8 @@ final class KeyDrafts {
     /// Writes a version, or deletes the key if `version` is null. A revision writes a key at most
     /// once.
     void write(Key key, long revision, @Nullable Version version) {
+        assert version == null || version.modRevision() == revision
+                : key + " gets a version of " + version.modRevision() + " at " + revision;
         var draft = draft(key);
         if (draft.newest == null) {
             readOnlyBytes -= EntryBudget.bytes(key, draft.stored);

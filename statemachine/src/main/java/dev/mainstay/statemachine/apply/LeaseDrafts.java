@@ -50,6 +50,7 @@ final class LeaseDrafts {
     }
 
     void end(long lease) {
+        assert has(lease) : "the lease " + lease + " ends twice";
         sum -= Hash64.ofLease(lease, seconds(lease));
         seconds.put(lease, NONE);
         changed.add(lease);

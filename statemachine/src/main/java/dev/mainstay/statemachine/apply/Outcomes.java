@@ -68,7 +68,8 @@ public final class Outcomes {
     }
 
     void add(TxnId id, byte[] verdict) {
-        fresh.put(id, verdict);
+        var earlier = fresh.put(id, verdict);
+        assert earlier == null : id + " is executed twice in one entry";
         if (id.isNodeGenerated()) {
             cache.raiseBound(incarnation(id), counter(id));
         }

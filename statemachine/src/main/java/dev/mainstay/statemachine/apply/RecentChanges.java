@@ -155,6 +155,8 @@ final class RecentChanges {
         if (revision <= completeAfter) {
             return;
         }
+        assert order.isEmpty() || order.getLast().revision <= revision
+                : "revision " + revision + " follows " + order.getLast();
         changedAt.put(key, revision);
         order.add(new KeyChange(key, revision));
         bytes += bytes(key);

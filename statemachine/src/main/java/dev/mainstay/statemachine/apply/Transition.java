@@ -235,6 +235,7 @@ public final class Transition {
         if (known != null) {
             return repeat(id, known, draft);
         }
+        long before = draft.revision();
         var answers = new ArrayList<KvAnswer>();
         var verdict =
                 command instanceof KvTxn txn && waiters.isAwaited.test(id)
@@ -242,6 +243,8 @@ public final class Transition {
                         : mustWait
                                 ? new Postponed(draft.revision())
                                 : execute(command, term, draft);
+        assert (verdict instanceof Verdict.Committed) == (draft.revision() > before)
+                : verdict + " leads from revision " + before + " to " + draft.revision();
         var encoded = VerdictCodec.encode(verdict);
         draft.addVerdict(id, encoded);
         if (!(verdict instanceof Postponed)) {

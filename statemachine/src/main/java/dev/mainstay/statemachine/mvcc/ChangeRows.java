@@ -68,6 +68,7 @@ public final class ChangeRows {
         }
 
         public void add(long revision, long lsn, Id id, List<KeyChange> touched) {
+            assert revision > first || row.size() == 0 : revision + " follows " + first;
             int next = 0;
             do {
                 if (row.size() > ROW_BYTES_MAX) {

@@ -50,9 +50,20 @@ public final class Garbage {
             long rest = ChangeRows.deleteBelow(rows, cursors.rows(), limit, deletionsMax, batch);
             cursors = new Cursors(cursors.kv(), cursors.others(), cursors.outcomes(), rest);
         }
+        var before = metadata.cursors();
+        var floors = metadata.floors();
+        assert isStep(before.kv(), cursors.kv(), floors.kv())
+                        && isStep(before.others(), cursors.others(), floors.history())
+                        && isStep(before.outcomes(), cursors.outcomes(), floors.outcome())
+                : "a step from " + before + " to " + cursors + " below " + floors;
         var after = metadata.withCursors(cursors);
         batch.put(ColumnFamily.META, MetaRows.metadata(), after.encode());
         return after;
+    }
+
+    /// Returns whether a cursor stays, or moves forward without passing its floor.
+    private static boolean isStep(long from, long to, long floor) {
+        return from == to || (from < to && to <= floor);
     }
 
     private boolean isFull(ByteBatch batch) {

@@ -41,14 +41,17 @@ public record IntentSet(
     }
 
     public IntentSet withPart(Key last) {
+        assert !isCommitted() && last.compareTo(to) >= 0 : this + " gets a part up to " + last;
         return new IntentSet(txn, parts + 1, revision, from, last.successor(), sum, victims);
     }
 
     public IntentSet committedAt(long at) {
+        assert !isCommitted() && at > 0 : this + " commits at " + at;
         return new IntentSet(txn, parts, at, from, to, sum, List.of());
     }
 
     public IntentSet foldedBelow(Key next) {
+        assert isCommitted() && spans(next) : this + " is folded up to " + next;
         return new IntentSet(txn, parts, revision, next, to, sum, victims);
     }
 

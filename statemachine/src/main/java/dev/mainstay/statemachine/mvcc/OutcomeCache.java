@@ -57,6 +57,7 @@ public final class OutcomeCache {
     /// @param greatest the incarnation's greatest stored counter from the floor on; negative for
     ///   none
     public void setBounds(long incarnation, long floor, long greatest) {
+        assert !hasBounds(incarnation) : "incarnation " + incarnation + " loses its raised bounds";
         var bySlot = new long[SLOTS];
         Arrays.fill(bySlot, greatest);
         byIncarnation.put(incarnation, new Bounds(floor, new AtomicLongArray(bySlot)));

@@ -40,7 +40,9 @@ public final class SharedSnapshot {
 
     /// Drops one reference. The creator calls this once, and so does each view.
     public void release() {
-        if (users.decrementAndGet() == 0) {
+        int left = users.decrementAndGet();
+        assert left >= 0 : "the closed snapshot of " + metadata.position() + " is released";
+        if (left == 0) {
             snapshot.close();
         }
     }

@@ -49,6 +49,7 @@ final class AsyncCommitFiles implements AutoCloseable {
 
     /// Reads the commits of earlier runs. Must be called before the first [#add].
     synchronized List<AsyncCommit> readPast() throws IOException {
+        assert number == 0 : "file " + number + " of this run would count as one of the past";
         if (!Files.isDirectory(directory)) {
             return List.of();
         }

@@ -106,6 +106,8 @@ public final class AsyncCommitTracker implements AutoCloseable {
 
     private void decide(Pending pending, Outcome outcome) {
         if (outcome instanceof Outcome.Applied(_, _, var result)) {
+            assert result.id().equals(pending.asyncCommit.id())
+                    : result + " decides " + pending.asyncCommit.id();
             var status = TransactionStatus.of(result.verdict());
             if (status == TransactionStatus.COMMITTED) {
                 forget(pending);

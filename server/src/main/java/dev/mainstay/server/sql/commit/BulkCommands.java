@@ -51,6 +51,7 @@ final class BulkCommands implements ReplicatedStore.Pipeline {
     @Override
     public void send(Command command, long bytes, Consumer<Verdict> check) {
         awaitAllBut(isYielding() ? 0 : IN_FLIGHT_MAX - 1);
+        assert inFlight.size() < IN_FLIGHT_MAX : inFlight.size() + " commands are in flight";
         pacing.accept(bytes);
         long began = System.nanoTime();
         inFlight.add(

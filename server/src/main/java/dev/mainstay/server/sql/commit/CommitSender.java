@@ -116,6 +116,7 @@ final class CommitSender {
         if (!(commands.getFirst() instanceof Command.Commit command)) {
             throw new IllegalArgumentException("too large to be promised");
         }
+        assert commands.size() == 1 && command.parts() == 0 : id + " is promised without its parts";
         Outcome outcome;
         try {
             outcome =

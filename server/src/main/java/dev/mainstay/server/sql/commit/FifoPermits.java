@@ -15,9 +15,11 @@ final class FifoPermits {
 
     private final Queue<Thread> waiters = new ConcurrentLinkedQueue<>();
     private final AtomicInteger free;
+    private final int total;
 
     FifoPermits(int permits) {
         free = new AtomicInteger(permits);
+        total = permits;
     }
 
     /// Waits for permits, and returns how many it has taken. Has taken none if it throws.
@@ -43,16 +45,19 @@ final class FifoPermits {
 
     /// Only the first waiter takes permits.
     private boolean tryTake(int permits, AtomicInteger taken) {
+        assert permits <= total : "a wait for " + permits + " of " + total + " permits never ends";
         if (free.get() < permits) {
             return false;
         }
-        free.addAndGet(-permits);
+        int left = free.addAndGet(-permits);
+        assert left >= 0 : "another waiter has taken " + -left + " of these permits";
         taken.set(permits);
         return true;
     }
 
     void release(int permits) {
-        free.addAndGet(permits);
+        int now = free.addAndGet(permits);
+        assert permits >= 0 && now <= total : permits + " permits return, and " + now + " are free";
         LockSupport.unpark(waiters.peek());
     }
 }

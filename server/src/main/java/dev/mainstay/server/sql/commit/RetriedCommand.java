@@ -8,6 +8,7 @@ import dev.mainstay.server.gateway.WakeUp;
 import dev.mainstay.sql.error.ClusterWait;
 import dev.mainstay.sql.error.WaitEvent;
 import dev.mainstay.statemachine.command.Command;
+import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -50,6 +51,9 @@ final class RetriedCommand {
         boolean isInDoubt = false;
         while (true) {
             var outcome = reply.takeOutcome();
+            assert !(outcome instanceof Outcome.Applied applied
+                            && applied.result().verdict() instanceof Verdict.Postponed)
+                    : "the gateway has not retried " + outcome;
             if (!(outcome instanceof Outcome.NotApplied(var why))) {
                 return outcome;
             }

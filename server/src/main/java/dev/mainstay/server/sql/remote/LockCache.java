@@ -96,11 +96,14 @@ final class LockCache {
 
     /// Returns the locks of a table to the leader, which gives each of their users its own.
     synchronized void giveBack(Key table) {
+        var entry = tables.get(table);
         tables.remove(table);
         var holders = new HashMap<Long, Integer>();
         users.forEach((owner, used) -> {
             var modes = used.remove(table);
             if (modes != null) {
+                assert entry != null && modes != 0 && (modes & ~entry.modes) == 0
+                        : "the leader has not granted the modes " + modes + " of " + table;
                 holders.put(owner.open(), modes);
             }
         });

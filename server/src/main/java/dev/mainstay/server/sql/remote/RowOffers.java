@@ -67,7 +67,8 @@ final class RowOffers {
     @Nullable QueuedCommit take(long owner, Key row, Supplier<@Nullable TxnId> asking) {
         var request = new Request(row, new ArrayList<>(0));
         synchronized (this) {
-            requests.put(owner, request);
+            var other = requests.put(owner, request);
+            assert other == null : "an owner asks for " + row + " beside " + other.row;
             offers.values().forEach(offer -> match(offer, request));
         }
         TxnId id;

@@ -47,6 +47,7 @@ final class AsyncCommitWindow {
             bytes -= open.remove().size;
         }
         var oldest = open.peek();
+        assert oldest != null || bytes == 0 : "no commit is in flight, but " + bytes + " bytes are";
         if (oldest != null
                 && (now - oldest.since > NANOS_MAX
                         || open.size() >= COUNT_MAX

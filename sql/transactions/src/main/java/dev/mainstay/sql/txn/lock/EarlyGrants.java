@@ -39,6 +39,7 @@ public final class EarlyGrants {
     /// Runs one request of an owner, which accepts an offer. Returns the commit that has made the
     /// offer, or null if the row was free.
     public static @Nullable QueuedCommit accept(Owner owner, Runnable request) {
+        assert !owner.acceptsOffer : "session " + owner.session + " runs two requests at once";
         owner.acceptsOffer = true;
         try {
             request.run();

@@ -41,7 +41,8 @@ public final class FollowingRequests {
     public @Nullable RowPosition acquire(
             Owner owner, RowPosition row, int mode, Predicate<LockRequest> acquire) {
         var current = locator.apply(row);
-        rows.put(owner, current);
+        var other = rows.put(owner, current);
+        assert other == null : "an owner follows " + current + " beside " + other;
         try {
             return acquire.test(new LockRequest(current.key(), mode)) ? rows.get(owner) : null;
         } finally {

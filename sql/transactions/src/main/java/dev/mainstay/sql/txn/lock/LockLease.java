@@ -33,6 +33,12 @@ public final class LockLease {
     /// its failed renewals.
     private static final Duration RECENT = Duration.ofMillis(1_250);
 
+    static {
+        assert HOLD.toMillis() * 1.25 <= WAIT.toMillis() : HOLD + " may outlast " + WAIT;
+        assert RECENT.toMillis() * 1.25 <= WAIT_IF_REFUSED.toMillis()
+                : RECENT + " may outlast " + WAIT_IF_REFUSED;
+    }
+
     private final LongSupplier clock;
     private final BooleanSupplier isEndless;
 

@@ -69,8 +69,13 @@ final class LockQueue {
             return equals(owner.waiting);
         }
 
+        boolean waitsIn(LockQueue expected) {
+            return isWaiting() && !isGranted && !isVictim && queue.equals(expected);
+        }
+
         /// Moves this request to another key, ahead of the requests that were made later.
         void moveTo(LockQueue next) {
+            assert isWaiting() && awaited == null : request + " cannot follow a row to " + next.key;
             queue.waiters.remove(this);
             next.waiters.add(next.positionByAge(askedNanos), this);
             queue = next;

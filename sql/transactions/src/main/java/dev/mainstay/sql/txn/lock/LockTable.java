@@ -197,6 +197,7 @@ public final class LockTable {
 
     private void grant(LockQueue queue, Owner owner, LockRequest request) {
         assert !owner.isReleased : "a released owner gets " + request;
+        assert !request.isWaitForHolders() : request + " only waits, but is held";
         // The check would have to scan the many holders of a busy key.
         assert queue.holders.size() > 2
                         || owner.predecessor != null
@@ -313,6 +314,7 @@ public final class LockTable {
                 continue;
             }
             var queue = soft.later().queue;
+            assert soft.earlier().waitsIn(queue) : "a soft edge leaves the queue of " + queue.key;
             soft.later().yieldsTo = null;
             queue.waiters.remove(soft.later());
             queue.waiters.add(queue.waiters.indexOf(soft.earlier()), soft.later());
@@ -334,9 +336,11 @@ public final class LockTable {
     }
 
     void wake(LockQueue queue) {
+        assert monitor.isHeldByCurrentThread() : queue.key + " is granted without the monitor";
         int blocked = 0;
         for (var waiters = queue.waiters.iterator(); waiters.hasNext(); ) {
             var waiter = waiters.next();
+            assert waiter.waitsIn(queue) : waiter.request + " is left in the queue " + queue.key;
             int conflicts = waiter.request.conflicts();
             if (waiter.request.isWaitForHolders()) {
                 if (waiter.blockingHolders().isEmpty()) {

@@ -36,6 +36,7 @@ final class SpilledOwners {
         var rows = new ArrayList<Map.Entry<byte[], Integer>>();
         for (var queue : owner.held) {
             if (isSpillable(queue)) {
+                assert queue.holders.containsKey(owner) : queue.key + " spills, but is not held";
                 rows.add(Map.entry(queue.key.bytes(), queue.holders.getOrDefault(owner, 0)));
             }
         }
@@ -45,6 +46,7 @@ final class SpilledOwners {
         for (var held = owner.held.iterator(); held.hasNext(); ) {
             var queue = held.next();
             if (isSpillable(queue)) {
+                assert queue.equals(queues.get(queue.key)) : queue.key + " has two queues";
                 held.remove();
                 queue.holders.remove(owner);
                 if (queue.holders.isEmpty()) {

@@ -106,6 +106,8 @@ public final class CachedLocks {
         }
 
         private void recall(Key table) {
+            assert monitor.isHeldByCurrentThread() && granted.containsKey(table)
+                    : table + " is recalled from a node that may have returned it";
             if (recalled.add(table)) {
                 recall.accept(table);
             }

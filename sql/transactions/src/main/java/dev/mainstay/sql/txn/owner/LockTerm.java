@@ -66,6 +66,7 @@ final class LockTerm {
 
     /// Lets the members reclaim their locks, and then waits for the leases of those that have not.
     void runGracePeriod(LocalLockOwners own) {
+        assert grace.getCount() == 1 : "term " + number + " grants locks before its grace period";
         var leasesEnd = Deadline.in(LockLease.WAIT);
         try {
             if (!store.awaitReclaims(number)) {

@@ -37,6 +37,7 @@ final class PipelinedLocks {
     /// See [LockOwner#awaitPipelined].
     void await(boolean isWanted, long timeoutNanos) {
         var granter = sender;
+        assert (granter == null) == pending.isEmpty() : pending + " sent through " + granter;
         if (granter == null) {
             return;
         }
