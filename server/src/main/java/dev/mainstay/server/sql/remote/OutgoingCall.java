@@ -107,6 +107,7 @@ final class OutgoingCall {
     }
 
     private ClientCall<byte[], byte[]> start(long firstResponse) {
+        assert call == null : "the stream of " + name + " runs on two calls";
         var started = channel.newCall(LinkProtocol.OPEN, CallOptions.DEFAULT);
         call = started;
         started.start(

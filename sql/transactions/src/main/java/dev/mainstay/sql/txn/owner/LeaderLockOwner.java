@@ -64,6 +64,7 @@ public final class LeaderLockOwner implements LockOwner {
     /// Lets this owner of another node exchange offers with the owners of the same lock stream: see
     /// [EarlyGrants]. Must precede its first request.
     public void setStream(Object stream) {
+        assert isForeign : "an owner on the leader gets the offers of " + stream;
         owner.stream = stream;
     }
 
@@ -121,6 +122,7 @@ public final class LeaderLockOwner implements LockOwner {
 
     /// Creates another owner of this owner's node, in the same term.
     public LeaderLockOwner newSibling(int session) {
+        assert isForeign : "session " + session + " on the leader inherits from a cache";
         return new LeaderLockOwner(locks, term, session, isForeign);
     }
 
