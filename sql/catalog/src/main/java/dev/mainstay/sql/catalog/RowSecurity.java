@@ -1,5 +1,6 @@
 package dev.mainstay.sql.catalog;
 
+import dev.mainstay.sql.kind.Copyable;
 import dev.mainstay.sql.kind.PolicyCommand;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -27,6 +28,7 @@ public record RowSecurity(boolean isEnabled, boolean isForced, List<Policy> poli
     ///
     /// @param using the condition on existing rows, as SQL
     /// @param check the condition on new rows, as SQL; without it, `using` applies to them too
+    @Copyable
     public record Policy(
             int oid,
             String name,
@@ -34,15 +36,8 @@ public record RowSecurity(boolean isEnabled, boolean isForced, List<Policy> poli
             boolean isPermissive,
             List<Integer> roles,
             @Nullable String using,
-            @Nullable String check) {
-
-        public Policy withName(String other) {
-            return new Policy(oid, other, command, isPermissive, roles, using, check);
-        }
-
-        public Policy withRoles(List<Integer> others) {
-            return new Policy(oid, name, command, isPermissive, others, using, check);
-        }
+            @Nullable String check)
+            implements RowSecurityPolicyBuilder.With {
 
         public Policy withConditions(@Nullable String newUsing, @Nullable String newCheck) {
             return new Policy(oid, name, command, isPermissive, roles, newUsing, newCheck);

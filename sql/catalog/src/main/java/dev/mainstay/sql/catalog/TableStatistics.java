@@ -37,31 +37,16 @@ public record TableStatistics(
             @Nullable TableStatistics before, int number, boolean isAutomatic) {
         long last = before == null ? 0 : before.autoAnalyzed;
         long count = before == null ? 0 : before.autoCount;
-        return new TableStatistics(
-                relation,
-                rows,
-                analyzed,
-                columns,
-                number,
-                isAutomatic ? analyzed : last,
-                isAutomatic ? count + 1 : count,
-                indexes,
-                objects);
+        return with().storage(number)
+                .autoAnalyzed(isAutomatic ? analyzed : last)
+                .autoCount(isAutomatic ? count + 1 : count)
+                .build();
     }
 
     /// Returns these statistics without those of columns and expressions. A catalog in memory has
     /// only this part, and [StoredStatistics] reads the rest.
     public TableStatistics summary() {
-        return new TableStatistics(
-                relation,
-                rows,
-                analyzed,
-                List.of(),
-                storage,
-                autoAnalyzed,
-                autoCount,
-                List.of(),
-                List.of());
+        return with().columns(List.of()).indexes(List.of()).objects(List.of()).build();
     }
 
     /// Returns the statistics of an index's expressions, possibly none.

@@ -85,18 +85,11 @@ public final class CollatedOperators {
         if (variant == null || plain == null) {
             return null;
         }
-        return new BuiltInOperators.Operator(
-                number,
-                plain.namespace(),
-                plain.name(),
-                plain.kind(),
-                plain.left(),
-                plain.right(),
-                plain.result(),
-                of(plain.commutator(), variant.collator()),
-                of(plain.negator(), variant.collator()),
-                plain.function(),
-                false,
-                plain.canHash());
+        return plain.with()
+                .oid(number)
+                .commutator(of(plain.commutator(), variant.collator()))
+                .negator(of(plain.negator(), variant.collator()))
+                .canMerge(false)
+                .build();
     }
 }

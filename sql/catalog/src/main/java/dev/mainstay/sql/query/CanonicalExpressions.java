@@ -29,17 +29,7 @@ public final class CanonicalExpressions {
             case Expr.Param e ->
                     new Expr.Param(e.number(), e.isExecution(), e.type(), e.typmod(), location);
             case Expr.FunctionCall e ->
-                    new Expr.FunctionCall(
-                            e.function(),
-                            e.type(),
-                            e.typmod(),
-                            e.returnsSet(),
-                            e.isVariadic(),
-                            e.isVolatile(),
-                            Expr.Form.CALL,
-                            e.arguments(),
-                            null,
-                            location);
+                    e.with().form(Expr.Form.CALL).notation(null).location(location).build();
             case Expr.OperatorCall e -> e.withLocation(location);
             case Expr.ScalarArrayCall e -> e.withLocation(location);
             case Expr.Bool e -> new Expr.Bool(e.kind(), e.arguments(), location);
@@ -68,13 +58,7 @@ public final class CanonicalExpressions {
                     new Expr.CoerceViaText(
                             e.argument(), e.type(), e.typmod(), Expr.Form.IMPLICIT_CAST, location);
             case Expr.CoerceArray e ->
-                    new Expr.CoerceArray(
-                            e.argument(),
-                            e.element(),
-                            e.type(),
-                            e.typmod(),
-                            Expr.Form.IMPLICIT_CAST,
-                            location);
+                    e.with().form(Expr.Form.IMPLICIT_CAST).location(location).build();
             case Expr.CoerceToDomain e ->
                     new Expr.CoerceToDomain(
                             e.argument(), e.type(), e.typmod(), Expr.Form.IMPLICIT_CAST, location);

@@ -390,6 +390,7 @@ public sealed interface Expr {
     /// fills.
     ///
     /// @param alternative null except for a correlated EXISTS
+    @Copyable
     record SubPlan(
             SubLinkKind kind,
             @Nullable Expr test,
@@ -401,24 +402,10 @@ public sealed interface Expr {
             int type,
             int typmod,
             @Nullable Alternative alternative)
-            implements Expr {
+            implements Expr, ExprSubPlanBuilder.With {
         /// A hashed IN that is true exactly where its EXISTS is. It takes over once the correlated
         /// subplan has been evaluated `runs` times.
         public record Alternative(Expr hashed, long runs) {}
-
-        public SubPlan withAlternative(@Nullable Alternative other) {
-            return new SubPlan(
-                    kind,
-                    test,
-                    plan,
-                    parameters,
-                    arguments,
-                    isHashed,
-                    isVolatile,
-                    type,
-                    typmod,
-                    other);
-        }
     }
 
     /// One key of an ORDER BY; `operator` is the `<` or `>` that sorts, `equality` its `=`.

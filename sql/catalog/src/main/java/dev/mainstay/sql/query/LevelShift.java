@@ -49,14 +49,7 @@ public final class LevelShift {
 
     private RangeEntry raise(RangeEntry entry, int depth) {
         return entry instanceof RangeEntry.CteReference e && e.levelsUp() > depth
-                ? new RangeEntry.CteReference(
-                        e.name(),
-                        e.levelsUp() + by,
-                        e.isSelf(),
-                        e.alias(),
-                        e.columns(),
-                        e.types(),
-                        e.typmods())
+                ? e.withLevelsUp(e.levelsUp() + by)
                 : entry;
     }
 }

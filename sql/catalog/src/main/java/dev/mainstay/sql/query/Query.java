@@ -264,6 +264,7 @@ public final class Query {
 
         /// One set operation. `groups` has the comparison operators of each column; UNION ALL has
         /// none.
+        @Copyable
         record Node(
                 SetOperator kind,
                 boolean isAll,
@@ -272,7 +273,7 @@ public final class Query {
                 List<Integer> types,
                 List<Integer> typmods,
                 List<GroupClause> groups)
-                implements SetOperation {}
+                implements SetOperation, QuerySetOperationNodeBuilder.With {}
     }
 
     /// A WHEN [NOT] MATCHED clause of MERGE. The command SELECT stands for DO NOTHING. For each

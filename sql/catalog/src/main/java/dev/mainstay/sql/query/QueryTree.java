@@ -140,33 +140,14 @@ public final class QueryTree {
     private static RangeEntry rewrite(RangeEntry entry, UnaryOperator<Expr> by) {
         return switch (entry) {
             case RangeEntry.Table _, RangeEntry.Subquery _, RangeEntry.CteReference _ -> entry;
-            case RangeEntry.Function e ->
-                    new RangeEntry.Function(
-                            ExprTree.map(e.calls(), by),
-                            e.widths(),
-                            e.ownNames(),
-                            e.hasOrdinality(),
-                            e.isLateral(),
-                            e.alias(),
-                            e.columns(),
-                            e.types(),
-                            e.typmods(),
-                            e.collations());
+            case RangeEntry.Function e -> e.withCalls(ExprTree.map(e.calls(), by));
             case RangeEntry.Values e -> {
                 var rows = new ArrayList<List<Expr>>(e.rows().size());
                 e.rows().forEach(row -> rows.add(ExprTree.map(row, by)));
                 yield new RangeEntry.Values(
                         rows, e.isLateral(), e.alias(), e.columns(), e.types(), e.typmods());
             }
-            case RangeEntry.Join e ->
-                    new RangeEntry.Join(
-                            e.kind(),
-                            e.alias(),
-                            e.columns(),
-                            e.types(),
-                            e.typmods(),
-                            ExprTree.map(e.expressions(), by),
-                            e.mergedColumns());
+            case RangeEntry.Join e -> e.withExpressions(ExprTree.map(e.expressions(), by));
         };
     }
 }

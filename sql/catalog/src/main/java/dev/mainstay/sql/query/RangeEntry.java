@@ -3,6 +3,7 @@ package dev.mainstay.sql.query;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.PastTable;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.kind.Copyable;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +68,7 @@ public sealed interface RangeEntry {
     /// A join. Each column is an expression over the join's inputs; in a full join, a column that
     /// USING merges is a COALESCE. Vars may refer to these columns, and the planner replaces such
     /// Vars by `expressions`.
+    @Copyable
     record Join(
             Query.JoinKind kind,
             String alias,
@@ -75,12 +77,13 @@ public sealed interface RangeEntry {
             List<Integer> typmods,
             List<Expr> expressions,
             int mergedColumns)
-            implements RangeEntry {}
+            implements RangeEntry, RangeEntryJoinBuilder.With {}
 
     /// One function in FROM, or several with ROWS FROM. `widths` has each call's number of columns.
     ///
     /// @param ownNames the names that the functions know their columns by, whatever the aliases
     /// @param collations those that a column definition list names; 0 for the other columns
+    @Copyable
     record Function(
             List<Expr> calls,
             List<Integer> widths,
@@ -92,7 +95,7 @@ public sealed interface RangeEntry {
             List<Integer> types,
             List<Integer> typmods,
             List<Integer> collations)
-            implements RangeEntry {}
+            implements RangeEntry, RangeEntryFunctionBuilder.With {}
 
     record Values(
             List<List<Expr>> rows,
@@ -105,6 +108,7 @@ public sealed interface RangeEntry {
 
     /// A reference to a [Query.Cte] of the query `levelsUp` levels further out. `isSelf` marks the
     /// recursive reference.
+    @Copyable
     record CteReference(
             String name,
             int levelsUp,
@@ -113,5 +117,5 @@ public sealed interface RangeEntry {
             List<String> columns,
             List<Integer> types,
             List<Integer> typmods)
-            implements RangeEntry {}
+            implements RangeEntry, RangeEntryCteReferenceBuilder.With {}
 }

@@ -34,15 +34,7 @@ final class ColumnText {
                 && column > 0
                 && unnamed.expressions().get(column - 1) instanceof Expr.Var source) {
             return write(
-                    out,
-                    new Expr.Var(
-                            source.entry(),
-                            source.attribute(),
-                            source.type(),
-                            source.typmod(),
-                            variable.levelsUp(),
-                            0),
-                    isItem);
+                    out, source.with().levelsUp(variable.levelsUp()).location(0).build(), isItem);
         }
         var name = column > 0 ? level.columns().of(entry, column) : systemColumn(column);
         if (name == null && column > 0) {

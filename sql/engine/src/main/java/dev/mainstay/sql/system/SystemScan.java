@@ -5,6 +5,7 @@ import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Shape18;
 import dev.mainstay.sql.function.Env;
+import dev.mainstay.sql.kind.Copyable;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
@@ -19,12 +20,14 @@ import org.jspecify.annotations.Nullable;
 /// @param pins see [dev.mainstay.sql.service.SystemTables]
 /// @param part the only relations whose rows are wanted, or null for all rows. An empty list asks
 ///   for the rows that describe no relation
+@Copyable
 record SystemScan(
         Map<Integer, @Nullable Object> pins,
         Env env,
         CatalogView catalog,
         @Nullable List<Relation> part,
-        Consumer<@Nullable Object[]> rows) {
+        Consumer<@Nullable Object[]> rows)
+        implements SystemScanBuilder.With {
 
     /// Produces the rows of one relation.
     @FunctionalInterface
@@ -39,14 +42,6 @@ record SystemScan(
 
     SystemScan(Map<Integer, @Nullable Object> pins, Env env) {
         this(pins, env, env.catalog().ofSnapshot(), null, _ -> {});
-    }
-
-    SystemScan withRows(Consumer<@Nullable Object[]> consumer) {
-        return new SystemScan(pins, env, catalog, part, consumer);
-    }
-
-    SystemScan withPart(List<Relation> relations) {
-        return new SystemScan(pins, env, catalog, relations, rows);
     }
 
     SystemScan withoutPins() {

@@ -109,6 +109,7 @@ public sealed interface TableElement {
     /// @param fkAttrs the referencing columns; empty in a column constraint
     /// @param pkAttrs the referenced columns; empty for the primary key
     /// @param delSetCols the columns of `ON DELETE SET NULL (…)`
+    @Copyable
     record ForeignKey(
             RangeVar pktable,
             List<String> fkAttrs,
@@ -118,7 +119,8 @@ public sealed interface TableElement {
             ForeignKeyAction delAction,
             List<String> delSetCols,
             boolean fkWithPeriod,
-            boolean pkWithPeriod) {}
+            boolean pkWithPeriod)
+            implements TableElementForeignKeyBuilder.With {}
 
     enum LikeOption {
         COMMENTS,

@@ -81,6 +81,7 @@ public sealed interface TableRef {
 
     /// A join. A CROSS JOIN is an inner one without `quals`. `joinUsingAlias` names the merged
     /// columns, `alias` the whole parenthesised join.
+    @Copyable
     record JoinExpr(
             JoinType jointype,
             boolean isNatural,
@@ -90,7 +91,7 @@ public sealed interface TableRef {
             @Nullable Alias joinUsingAlias,
             @Nullable Expression quals,
             @Nullable Alias alias)
-            implements TableRef {}
+            implements TableRef, TableRefJoinExprBuilder.With {}
 
     /// `relation TABLESAMPLE method (args) [REPEATABLE (repeatable)]`
     record RangeTableSample(

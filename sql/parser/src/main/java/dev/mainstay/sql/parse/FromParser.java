@@ -224,15 +224,7 @@ final class FromParser {
         if (alias == null || !(inner instanceof JoinExpr join)) {
             return inner;
         }
-        return new JoinExpr(
-                join.jointype(),
-                join.isNatural(),
-                join.larg(),
-                join.rarg(),
-                join.usingClause(),
-                join.joinUsingAlias(),
-                join.quals(),
-                alias);
+        return join.withAlias(alias);
     }
 
     /// Parses a table name with an optional ONLY or `*`: the grammar's `relation_expr`.

@@ -168,19 +168,12 @@ final class FunctionCallParser {
             filter = ExpressionParser.any(t);
             t.expect(RPAREN);
         }
-        return new FuncCall(
-                call.funcname(),
-                call.args(),
-                order,
-                filter,
-                t.is(OVER) ? over(t) : null,
-                isWithin,
-                call.aggStar(),
-                call.aggDistinct(),
-                call.funcVariadic(),
-                call.isSqlSyntax(),
-                call.binding(),
-                call.location());
+        return call.with()
+                .aggOrder(order)
+                .aggFilter(filter)
+                .over(t.is(OVER) ? over(t) : null)
+                .aggWithinGroup(isWithin)
+                .build();
     }
 
     private static void refuseWithin(FuncCall call, int location) {

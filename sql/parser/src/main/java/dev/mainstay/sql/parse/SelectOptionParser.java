@@ -118,27 +118,14 @@ final class SelectOptionParser {
             LimitOption option,
             List<LockingClause> locking,
             @Nullable WithClause with) {
-        return new SelectStmt(
-                s.distinctClause(),
-                s.intoClause(),
-                s.targetList(),
-                s.fromClause(),
-                s.whereClause(),
-                s.groupClause(),
-                s.groupDistinct(),
-                s.havingClause(),
-                s.windowClause(),
-                s.valuesLists(),
-                order,
-                offset,
-                count,
-                option,
-                locking,
-                with,
-                s.op(),
-                s.all(),
-                s.larg(),
-                s.rarg());
+        return s.with()
+                .sortClause(order)
+                .limitOffset(offset)
+                .limitCount(count)
+                .limitOption(option)
+                .lockingClause(locking)
+                .withClause(with)
+                .build();
     }
 
     private static Limit limit(Tokens t) {

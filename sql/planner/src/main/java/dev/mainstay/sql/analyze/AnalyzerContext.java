@@ -1,6 +1,7 @@
 package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.kind.Copyable;
 import dev.mainstay.sql.type.Formats;
 import java.util.List;
 import java.util.function.IntConsumer;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///   or a default names
 /// @param relations receives each table and view whose name is looked up
 /// @param isOfDdl whether the text belongs to a DDL statement
+@Copyable
 public record AnalyzerContext(
         CatalogView catalog,
         Formats formats,
@@ -23,7 +25,8 @@ public record AnalyzerContext(
         IntConsumer schemas,
         IntConsumer relations,
         PastTables past,
-        boolean isOfDdl) {
+        boolean isOfDdl)
+        implements AnalyzerContextBuilder.With {
 
     public AnalyzerContext(
             CatalogView catalog,
@@ -51,28 +54,8 @@ public record AnalyzerContext(
         this(catalog, formats, null);
     }
 
-    public AnalyzerContext withSchemas(IntConsumer told) {
-        return new AnalyzerContext(
-                catalog, formats, parameterTypes, variables, told, relations, past, isOfDdl);
-    }
-
-    public AnalyzerContext withRelations(IntConsumer told) {
-        return new AnalyzerContext(
-                catalog, formats, parameterTypes, variables, schemas, told, past, isOfDdl);
-    }
-
     AnalyzerContext withParameters(List<Integer> types, @Nullable VariableResolver named) {
         return new AnalyzerContext(
                 catalog, formats, types, named, schemas, relations, past, isOfDdl);
-    }
-
-    public AnalyzerContext withPast(PastTables tables) {
-        return new AnalyzerContext(
-                catalog, formats, parameterTypes, variables, schemas, relations, tables, isOfDdl);
-    }
-
-    public AnalyzerContext withIsOfDdl(boolean is) {
-        return new AnalyzerContext(
-                catalog, formats, parameterTypes, variables, schemas, relations, past, is);
     }
 }

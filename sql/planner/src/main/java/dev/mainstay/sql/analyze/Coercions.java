@@ -95,17 +95,12 @@ final class Coercions {
     /// cast that was written below it is told from that step. PostgreSQL: `hide_coercion_node`.
     private static Expr hidden(Expr step) {
         return step instanceof Expr.FunctionCall e
-                ? new Expr.FunctionCall(
-                        e.function(),
-                        e.type(),
-                        e.typmod(),
-                        false,
-                        false,
-                        e.isVolatile(),
-                        Form.IMPLICIT_CAST,
-                        e.arguments(),
-                        null,
-                        e.location())
+                ? e.with()
+                        .returnsSet(false)
+                        .isVariadic(false)
+                        .form(Form.IMPLICIT_CAST)
+                        .notation(null)
+                        .build()
                 : CanonicalExpressions.at(step.location(), step);
     }
 

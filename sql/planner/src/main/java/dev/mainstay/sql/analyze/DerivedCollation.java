@@ -4,6 +4,7 @@ import dev.mainstay.sql.catalog.Collation;
 import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.Copyable;
 import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
@@ -16,13 +17,15 @@ import java.util.List;
 /// @param rival with CONFLICT the second collation, at `location`. Otherwise 0, or a collation that
 ///   was merged because it sorts alike, but that has other rules for case
 /// @param fields the collations of the fields of an anonymous row, if they are known
+@Copyable
 record DerivedCollation(
         int type,
         int collation,
         Strength strength,
         int rival,
         int location,
-        List<DerivedCollation> fields) {
+        List<DerivedCollation> fields)
+        implements DerivedCollationBuilder.With {
 
     enum Strength {
         NONE,
@@ -47,19 +50,11 @@ record DerivedCollation(
         return strength == Strength.CONFLICT ? 0 : collation;
     }
 
-    DerivedCollation withType(int other) {
-        return new DerivedCollation(other, collation, strength, rival, location, fields);
-    }
-
     /// Returns the collation that a reference to this value has, from outside its query.
     DerivedCollation referenced(int referenceType, int at) {
         return fields.isEmpty()
                 ? implicit(referenceType, usable(), at).withRival(hasCtypeConflict() ? rival : 0)
                 : withType(referenceType);
-    }
-
-    private DerivedCollation withRival(int other) {
-        return new DerivedCollation(type, collation, strength, other, location, fields);
     }
 
     /// Returns whether the order is known, but case and character classes are not.

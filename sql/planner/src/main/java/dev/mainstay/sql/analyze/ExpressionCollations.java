@@ -303,12 +303,10 @@ final class ExpressionCollations {
             own.checkNoConflict(collations);
             var collator = own.collator(collations);
             order.add(
-                    new Expr.SortKey(
-                            key.expression(),
-                            CollatedOperators.of(key.operator(), collator),
-                            CollatedOperators.of(key.equality(), collator),
-                            key.isDescending(),
-                            key.areNullsFirst()));
+                    key.with()
+                            .operator(CollatedOperators.of(key.operator(), collator))
+                            .equality(CollatedOperators.of(key.equality(), collator))
+                            .build());
         }
         var arguments = new ArrayList<>(call.arguments());
         for (int i = 0; call.isDistinct() && i < count; i++) {
@@ -320,19 +318,7 @@ final class ExpressionCollations {
                         new Expr.Collate(arguments.get(i), children.get(i).usable(), collator, 0));
             }
         }
-        var bound =
-                new Expr.AggregateCall(
-                        call.function(),
-                        call.type(),
-                        call.direct(),
-                        arguments,
-                        order,
-                        call.isDistinct(),
-                        call.filter(),
-                        call.isStar(),
-                        call.isVariadic(),
-                        call.levelsUp(),
-                        call.location());
+        var bound = call.with().arguments(arguments).order(order).build();
         return call.isDistinct() || first > 0
                 ? bound
                 : call(bound, call.function(), children.subList(0, count), input);

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.analyze;
 
+import dev.mainstay.sql.kind.Copyable;
 import dev.mainstay.sql.query.RangeEntry;
 import java.util.List;
 
@@ -14,6 +15,7 @@ import java.util.List;
 /// @param areColumnsVisible whether an unqualified column name finds the item
 /// @param isLateralOnly whether only LATERAL items may refer to it for now
 /// @param isLateralAllowed false if the join type forbids even that
+@Copyable
 record NamespaceItem(
         String alias,
         int entry,
@@ -24,23 +26,14 @@ record NamespaceItem(
         boolean isTableVisible,
         boolean areColumnsVisible,
         boolean isLateralOnly,
-        boolean isLateralAllowed) {
+        boolean isLateralAllowed)
+        implements NamespaceItemBuilder.With {
 
     /// Column `attribute` of range entry `entry`.
     record Column(int entry, int attribute, int type, int typmod) {}
 
     NamespaceItem visible(boolean isTable, boolean areColumns) {
-        return new NamespaceItem(
-                alias,
-                entry,
-                range,
-                relation,
-                names,
-                columns,
-                isTable,
-                areColumns,
-                isLateralOnly,
-                isLateralAllowed);
+        return with().isTableVisible(isTable).areColumnsVisible(areColumns).build();
     }
 
     /// Returns the item as visible in every way, with these names for its columns.
@@ -50,16 +43,6 @@ record NamespaceItem(
     }
 
     NamespaceItem lateral(boolean isOnly, boolean isAllowed) {
-        return new NamespaceItem(
-                alias,
-                entry,
-                range,
-                relation,
-                names,
-                columns,
-                isTableVisible,
-                areColumnsVisible,
-                isOnly,
-                isAllowed);
+        return with().isLateralOnly(isOnly).isLateralAllowed(isAllowed).build();
     }
 }

@@ -84,14 +84,7 @@ final class ObjectNameReader {
             throw new SqlException(e.state(), String.valueOf(e.getMessage()))
                     .withWhere("invalid type name \"" + text + "\"");
         }
-        var unplaced =
-                new TypeName(
-                        written.names(),
-                        written.setof(),
-                        written.pctType(),
-                        written.typmods(),
-                        written.arrayBounds(),
-                        -1);
+        var unplaced = written.withLocation(-1);
         reported(written.names());
         return TypeResolver.resolve(unplaced, catalog, searchPath);
     }

@@ -191,15 +191,7 @@ final class QueryCollations {
             columns.add(merged.referenced(type, 0));
         }
         return new BoundOperation(
-                new Query.SetOperation.Node(
-                        node.kind(),
-                        node.isAll(),
-                        left.tree(),
-                        right.tree(),
-                        node.types(),
-                        node.typmods(),
-                        groups),
-                columns);
+                node.with().left(left.tree()).right(right.tree()).groups(groups).build(), columns);
     }
 
     /// Binds an operand of a set operation; see [Query#wrappedColumns].

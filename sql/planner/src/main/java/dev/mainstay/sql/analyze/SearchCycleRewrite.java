@@ -67,15 +67,7 @@ final class SearchCycleRewrite {
             var variable = new Expr.Var(left, types.size(), column.type(), -1, 0, 0);
             union.targets.add(new Target(variable, column.name(), 0, false, 0, 0, 0));
         }
-        union.setOperation =
-                new SetOperation.Node(
-                        node.kind(),
-                        node.isAll(),
-                        node.left(),
-                        node.right(),
-                        types,
-                        typmods,
-                        groups);
+        union.setOperation = node.with().types(types).typmods(typmods).groups(groups).build();
     }
 
     private GroupClause group(int type) {

@@ -119,27 +119,13 @@ final class ChildPlans {
                     new Plan.Project(renumbered(p.input(), part), p.expressions(), p.cost());
             case Plan.Filter p ->
                     new Plan.Filter(renumbered(p.input(), part), p.condition(), p.cost());
-            case Plan.Sort p ->
-                    new Plan.Sort(
-                            renumbered(p.input(), part),
-                            p.keys(),
-                            p.presorted(),
-                            p.top(),
-                            p.cost());
+            case Plan.Sort p -> p.withInput(renumbered(p.input(), part));
             case Plan.Append p ->
                     new Plan.Append(
                             p.inputs().stream().map(input -> renumbered(input, part)).toList(),
                             p.width(),
                             p.cost());
-            case Plan.Aggregate p ->
-                    new Plan.Aggregate(
-                            renumbered(p.input(), part),
-                            p.keys(),
-                            p.equalities(),
-                            p.sets(),
-                            p.aggregates(),
-                            p.isSorted(),
-                            p.cost());
+            case Plan.Aggregate p -> p.withInput(renumbered(p.input(), part));
             default -> throw new AssertionError("no step of a scan: " + plan.getClass());
         };
     }
@@ -151,17 +137,11 @@ final class ChildPlans {
                         p.entries().isIndexOnly(),
                         p.entries().filter(),
                         bitmap == null ? null : renumbered(bitmap, part));
-        return new Plan.IndexScan(
-                part.stored(),
-                p.alias(),
-                Objects.requireNonNullElse(part.stored().index(p.index().oid()), p.index()),
-                part.numbers().inChild(p.columns()),
-                p.keys(),
-                p.range(),
-                p.isBackward(),
-                p.isUniqueMatch(),
-                entries,
-                p.filter(),
-                p.cost());
+        return p.with()
+                .table(part.stored())
+                .index(Objects.requireNonNullElse(part.stored().index(p.index().oid()), p.index()))
+                .columns(part.numbers().inChild(p.columns()))
+                .entries(entries)
+                .build();
     }
 }

@@ -78,13 +78,11 @@ final class ExistsAsIn {
         var column =
                 new Expr.Param(-rewritten.targets.size(), true, inner.type(), inner.typmod(), 0);
         tests.add(
-                new Expr.OperatorCall(
-                        call.kind(),
-                        call.operator(),
-                        call.function(),
-                        Oids.BOOL,
-                        List.of(LevelShift.raise(outer, -1), column),
-                        0));
+                call.with()
+                        .type(Oids.BOOL)
+                        .arguments(List.of(LevelShift.raise(outer, -1), column))
+                        .location(0)
+                        .build());
         return true;
     }
 

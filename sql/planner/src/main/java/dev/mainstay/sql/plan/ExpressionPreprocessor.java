@@ -142,13 +142,11 @@ final class ExpressionPreprocessor implements UnaryOperator<Expr> {
         var at = scope.up(column.levelsUp());
         var here =
                 at.level.column(
-                        new Expr.Var(
-                                column.entry() + at.offset,
-                                column.attribute(),
-                                column.type(),
-                                column.typmod(),
-                                0,
-                                0));
+                        column.with()
+                                .entry(column.entry() + at.offset)
+                                .levelsUp(0)
+                                .location(0)
+                                .build());
         return at.level == level ? here : level.parameter(at.level, here);
     }
 
@@ -158,19 +156,7 @@ final class ExpressionPreprocessor implements UnaryOperator<Expr> {
         var owner = scope.up(levelsUp).level;
         var moved =
                 switch (call) {
-                    case Expr.AggregateCall e ->
-                            new Expr.AggregateCall(
-                                    e.function(),
-                                    e.type(),
-                                    e.direct(),
-                                    e.arguments(),
-                                    e.order(),
-                                    e.isDistinct(),
-                                    e.filter(),
-                                    e.isStar(),
-                                    e.isVariadic(),
-                                    0,
-                                    0);
+                    case Expr.AggregateCall e -> e.with().levelsUp(0).location(0).build();
                     case Expr.Grouping e -> new Expr.Grouping(e.arguments(), 0, 0);
                     default -> throw new IllegalStateException("not an aggregate");
                 };

@@ -94,12 +94,10 @@ final class OrFactoring {
                                 strategy.applyAsInt(members.getFirst().strategy()));
         return oid == 0
                 ? null
-                : new Expr.OperatorCall(
-                        call.kind(),
-                        oid,
-                        BuiltInOperators.get(oid).function(),
-                        call.type(),
-                        call.arguments(),
-                        0);
+                : call.with()
+                        .operator(oid)
+                        .function(BuiltInOperators.get(oid).function())
+                        .location(0)
+                        .build();
     }
 }

@@ -77,13 +77,10 @@ final class SampledSelectivity {
             List<Expr> both = List.of(new Expr.Const(column.type(), -1, values.get(i), 0), other);
             var result =
                     context.estimate(
-                            new Expr.OperatorCall(
-                                    call.kind(),
-                                    call.operator(),
-                                    call.function(),
-                                    call.type(),
-                                    side == 0 ? both : both.reversed(),
-                                    0));
+                            call.with()
+                                    .arguments(side == 0 ? both : both.reversed())
+                                    .location(0)
+                                    .build());
             if (result == null) {
                 return null;
             }

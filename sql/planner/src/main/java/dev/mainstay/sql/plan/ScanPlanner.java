@@ -60,15 +60,7 @@ final class ScanPlanner {
             var owner = scope.up(column.levelsUp() - depth - 1);
             if (owner.level == level) {
                 int entry = column.entry() + owner.offset;
-                asked.add(
-                        level.column(
-                                new Expr.Var(
-                                        entry,
-                                        column.attribute(),
-                                        column.type(),
-                                        column.typmod(),
-                                        0,
-                                        0)));
+                asked.add(level.column(column.with().entry(entry).levelsUp(0).location(0).build()));
             }
         }
     }

@@ -2,6 +2,7 @@ package dev.mainstay.sql.function.regex;
 
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.kind.Copyable;
 
 /// The options of a pattern, set by the letters of a flags argument or of `(?…)`.
 ///
@@ -10,6 +11,7 @@ import dev.mainstay.sql.error.SqlException;
 /// @param isDotLimited true if `.` and `[^…]` do not match a newline
 /// @param hasLines true if `^` and `$` also match at newlines
 /// @param isAscii true if only the characters of ASCII have a case and a class
+@Copyable
 record RegexOptions(
         char dialect,
         boolean isAnyCase,
@@ -17,7 +19,8 @@ record RegexOptions(
         boolean isDotLimited,
         boolean hasLines,
         boolean isGlobal,
-        boolean isAscii) {
+        boolean isAscii)
+        implements RegexOptionsBuilder.With {
 
     static final RegexOptions DEFAULT =
             new RegexOptions('a', false, false, false, false, false, false);
@@ -42,33 +45,14 @@ record RegexOptions(
     }
 
     RegexOptions asAdvanced() {
-        return new RegexOptions(
-                'a', isAnyCase, isExpanded, isDotLimited, hasLines, isGlobal, isAscii);
+        return withDialect('a');
     }
 
     RegexOptions with(char flag) {
         return switch (flag) {
-            case 'b', 'e', 'q' ->
-                    new RegexOptions(
-                            flag, isAnyCase, isExpanded, isDotLimited, hasLines, isGlobal, isAscii);
-            case 'c', 'i' ->
-                    new RegexOptions(
-                            dialect,
-                            flag == 'i',
-                            isExpanded,
-                            isDotLimited,
-                            hasLines,
-                            isGlobal,
-                            isAscii);
-            case 't', 'x' ->
-                    new RegexOptions(
-                            dialect,
-                            isAnyCase,
-                            flag == 'x',
-                            isDotLimited,
-                            hasLines,
-                            isGlobal,
-                            isAscii);
+            case 'b', 'e', 'q' -> withDialect(flag);
+            case 'c', 'i' -> withIsAnyCase(flag == 'i');
+            case 't', 'x' -> withIsExpanded(flag == 'x');
             case 'm', 'n' -> withLines(true, true);
             case 'p' -> withLines(true, false);
             case 's' -> withLines(false, false);
@@ -83,14 +67,10 @@ record RegexOptions(
     }
 
     RegexOptions withAscii(boolean ascii) {
-        return ascii == isAscii
-                ? this
-                : new RegexOptions(
-                        dialect, isAnyCase, isExpanded, isDotLimited, hasLines, isGlobal, ascii);
+        return ascii == isAscii ? this : withIsAscii(ascii);
     }
 
     RegexOptions withGlobal(boolean global) {
-        return new RegexOptions(
-                dialect, isAnyCase, isExpanded, isDotLimited, hasLines, global, isAscii);
+        return withIsGlobal(global);
     }
 }

@@ -2,6 +2,7 @@ package dev.mainstay.sql.plan.tree;
 
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.kind.Copyable;
 import dev.mainstay.sql.kind.LockStrength;
 import dev.mainstay.sql.kind.LockWaitPolicy;
 import dev.mainstay.sql.query.Expr;
@@ -52,6 +53,7 @@ public sealed interface Plan {
     /// @param range conditions on the column after `keys`
     /// @param isUniqueMatch whether at most one row can match
     /// @param filter reads the output row
+    @Copyable
     record IndexScan(
             Relation table,
             String alias,
@@ -64,7 +66,7 @@ public sealed interface Plan {
             EntryUse entries,
             @Nullable Expr filter,
             Cost cost)
-            implements Plan {
+            implements Plan, PlanIndexScanBuilder.With {
         public boolean isNearestSearch() {
             return !keys.isEmpty() && keys.getFirst() instanceof IndexCondition.Nearest;
         }
@@ -219,8 +221,9 @@ public sealed interface Plan {
     ///
     /// @param presorted by how many leading keys the input is sorted already
     /// @param top how many leading rows are needed, or null for all
+    @Copyable
     record Sort(Plan input, List<Expr.SortKey> keys, int presorted, @Nullable Expr top, Cost cost)
-            implements Plan {
+            implements Plan, PlanSortBuilder.With {
         @Override
         public int width() {
             return input.width();
@@ -258,6 +261,7 @@ public sealed interface Plan {
     /// @param aggregates their arguments read the input row
     /// @param isSorted whether the rows of each group are adjacent in the input, for every grouping
     ///   set; otherwise hash tables are used
+    @Copyable
     record Aggregate(
             Plan input,
             List<Expr> keys,
@@ -266,7 +270,7 @@ public sealed interface Plan {
             List<Expr.AggregateCall> aggregates,
             boolean isSorted,
             Cost cost)
-            implements Plan {
+            implements Plan, PlanAggregateBuilder.With {
         @Override
         public int width() {
             return keys.size() + aggregates.size() + (sets.size() > 1 ? 1 : 0);

@@ -84,20 +84,14 @@ public final class DatabaseOptions {
                 throw SqlErrors.wrongObjectType("invalid locale name: \"" + locale + "\"");
             }
         }
-        return new PgDatabase(
-                database.oid(),
-                database.name(),
-                database.owner(),
-                flag("is_template", database.isTemplate()),
-                flag("allow_connections", database.allowsConnections()),
-                connectionLimit(database.connectionLimit()),
-                collate,
-                ctype,
-                icuLocale(database.icuLocale()),
-                database.collatorVersion(),
-                database.hasOtherStems(),
-                database.areStemsChosen(),
-                database.findsBothStems());
+        return database.with()
+                .isTemplate(flag("is_template", database.isTemplate()))
+                .allowsConnections(flag("allow_connections", database.allowsConnections()))
+                .connectionLimit(connectionLimit(database.connectionLimit()))
+                .collate(collate)
+                .ctype(ctype)
+                .icuLocale(icuLocale(database.icuLocale()))
+                .build();
     }
 
     /// Returns the locale of the provider `builtin`, or null for another provider.

@@ -4,7 +4,6 @@ import dev.mainstay.sql.analyze.Analyzer;
 import dev.mainstay.sql.analyze.DdlExpressionKind;
 import dev.mainstay.sql.ast.AlterTableCmd;
 import dev.mainstay.sql.ast.TableElement.Constraint;
-import dev.mainstay.sql.ast.TableElement.ForeignKey;
 import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
@@ -171,19 +170,7 @@ final class AddColumn {
     private static Constraint withColumn(Constraint constraint, String column) {
         var key = constraint.fk();
         var names = List.of(column);
-        var reference =
-                key == null
-                        ? null
-                        : new ForeignKey(
-                                key.pktable(),
-                                names,
-                                key.pkAttrs(),
-                                key.matchtype(),
-                                key.updAction(),
-                                key.delAction(),
-                                key.delSetCols(),
-                                false,
-                                key.pkWithPeriod());
+        var reference = key == null ? null : key.with().fkAttrs(names).fkWithPeriod(false).build();
         return constraint.withKeys(names).withFk(reference);
     }
 }

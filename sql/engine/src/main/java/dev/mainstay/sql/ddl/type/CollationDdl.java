@@ -113,17 +113,13 @@ public final class CollationDdl {
         if (source.oid() == Collation.DEFAULT) {
             throw SqlErrors.invalidObject("collation \"default\" cannot be copied");
         }
-        return new Collation(
-                        ddl.newOid(),
-                        0,
-                        "",
-                        0,
-                        source.provider(),
-                        source.isDeterministic(),
-                        source.encoding(),
-                        source.locale(),
-                        source.ctype(),
-                        null)
+        return source.with()
+                .oid(ddl.newOid())
+                .namespace(0)
+                .name("")
+                .owner(0)
+                .version(null)
+                .build()
                 .refreshed();
     }
 

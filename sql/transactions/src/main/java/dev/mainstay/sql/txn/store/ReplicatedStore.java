@@ -1,6 +1,7 @@
 package dev.mainstay.sql.txn.store;
 
 import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.kind.Copyable;
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.command.Command;
@@ -276,6 +277,7 @@ public interface ReplicatedStore {
     /// @param timeoutMillis how long to wait for a majority; 0 for the node's default
     /// @param spilled the bulk of a large transaction, whose keys `writes` and `expects` do not
     ///   name; `IntentStaging` replaces it by `intents` before the effects are proposed
+    @Copyable
     record Effects(
             TxnId id,
             long readAt,
@@ -286,7 +288,8 @@ public interface ReplicatedStore {
             @Nullable KeyRange purged,
             long timeoutMillis,
             @Nullable SpilledEffects spilled,
-            @Nullable StagedIntents intents) {
+            @Nullable StagedIntents intents)
+            implements ReplicatedStoreEffectsBuilder.With {
 
         public Effects(
                 TxnId id,
@@ -350,25 +353,11 @@ public interface ReplicatedStore {
 
         /// Returns these effects with ranges that are known to be unchanged up to a revision.
         public Effects validatedUpTo(long revision) {
-            return ranges.isEmpty()
-                    ? this
-                    : new Effects(
-                            id,
-                            revision,
-                            lockTerm,
-                            writes,
-                            expects,
-                            ranges,
-                            purged,
-                            timeoutMillis,
-                            spilled,
-                            intents);
+            return ranges.isEmpty() ? this : withReadAt(revision);
         }
 
         public Effects within(long millis) {
-            return new Effects(
-                    id, readAt, lockTerm, writes, expects, ranges, purged, millis, spilled,
-                    intents);
+            return withTimeoutMillis(millis);
         }
 
         /// Returns these effects with one more write and one more expectation.
@@ -377,47 +366,21 @@ public interface ReplicatedStore {
             allWrites.add(write);
             var allExpects = new ArrayList<>(expects);
             allExpects.add(expect);
-            return new Effects(
-                    id,
-                    readAt,
-                    lockTerm,
-                    allWrites,
-                    allExpects,
-                    ranges,
-                    purged,
-                    timeoutMillis,
-                    spilled,
-                    intents);
+            return with().writes(allWrites).expects(allExpects).build();
         }
 
         public Effects expecting(List<Expect> newExpects) {
-            return new Effects(
-                    id,
-                    readAt,
-                    lockTerm,
-                    writes,
-                    newExpects,
-                    ranges,
-                    purged,
-                    timeoutMillis,
-                    spilled,
-                    intents);
+            return withExpects(newExpects);
         }
 
         /// Returns these effects with other keys, which need nothing more to be staged.
         public Effects staged(
                 List<Write> newWrites, List<Expect> newExpects, @Nullable StagedIntents staged) {
-            return new Effects(
-                    id,
-                    readAt,
-                    lockTerm,
-                    newWrites,
-                    newExpects,
-                    ranges,
-                    purged,
-                    timeoutMillis,
-                    null,
-                    staged);
+            return with().writes(newWrites)
+                    .expects(newExpects)
+                    .spilled(null)
+                    .intents(staged)
+                    .build();
         }
     }
 
