@@ -47,9 +47,7 @@ final class AlterTableParser {
         if (t.is(ATTACH) || t.is(DETACH)) {
             actions.add(partition(t, kind));
         } else {
-            do {
-                actions.add(AlterActionParser.read(t));
-            } while (t.accept(COMMA));
+            actions.addAll(t.list(() -> AlterActionParser.read(t)));
         }
         return new AlterTableStmt(relation, actions, kind, ifExists);
     }

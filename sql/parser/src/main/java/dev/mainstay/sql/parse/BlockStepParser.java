@@ -176,13 +176,9 @@ final class BlockStepParser {
     }
 
     private List<String> arguments(String... ends) {
-        var arguments = new ArrayList<String>();
-        if (t.accept(USING)) {
-            do {
-                arguments.add(text.until(() -> t.is(COMMA) || isAny(ends)));
-            } while (t.accept(COMMA));
-        }
-        return arguments;
+        return t.accept(USING)
+                ? t.list(() -> text.until(() -> t.is(COMMA) || isAny(ends)))
+                : List.of();
     }
 
     private boolean isAny(String... words) {

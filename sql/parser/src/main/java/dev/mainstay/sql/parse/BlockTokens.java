@@ -4,7 +4,6 @@ import static dev.mainstay.sql.parse.Token.*;
 
 import dev.mainstay.sql.ast.BlockStep.Into;
 import dev.mainstay.sql.error.SqlException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -189,11 +188,7 @@ final class BlockTokens {
     }
 
     List<String> targets() {
-        var targets = new ArrayList<String>();
-        do {
-            targets.add(target());
-        } while (t.accept(COMMA));
-        return targets;
+        return t.list(() -> target());
     }
 
     /// Consumes an assignment target, such as `a`, `a.b` or `a[1].c`.

@@ -132,24 +132,9 @@ final class ConstraintParser {
         if (t.accept(USING)) {
             t.expect(INDEX);
             var index = NameParser.column(t);
-            return new Constraint(
-                    type,
-                    name,
-                    null,
-                    IdentityKind.NONE,
-                    List.of(),
-                    List.of(),
-                    List.of(),
-                    List.of(),
-                    index,
-                    null,
-                    null,
-                    null,
-                    false,
-                    false,
-                    null,
-                    attributes(t, allowed),
-                    location);
+            return plain(type, name, null, location)
+                    .withIndexname(index)
+                    .withAttributes(attributes(t, allowed));
         }
         var isNotDistinct = type == ConstrType.UNIQUE && nullsNotDistinct(t);
         t.expect(LPAREN);
@@ -209,19 +194,16 @@ final class ConstraintParser {
 
     private static Constraint exclusion(Tokens t, @Nullable String name, int location) {
         var method = DefinitionParser.name(t, USING);
-        t.expect(LPAREN);
-        var items = new ArrayList<Exclusion>();
-        do {
-            var element = IndexParser.element(t);
-            t.expect(WITH);
-            items.add(
-                    new Exclusion(
+        var items =
+                t.inParentheses(() -> {
+                    var element = IndexParser.element(t);
+                    t.expect(WITH);
+                    return new Exclusion(
                             element,
                             t.is(OPERATOR, LPAREN)
                                     ? NameParser.qualifiedOperator(t)
-                                    : NameParser.operator(t)));
-        } while (t.accept(COMMA));
-        t.expect(RPAREN);
+                                    : NameParser.operator(t));
+                });
         return index(
                 t,
                 ConstrType.EXCLUSION,
@@ -236,24 +218,8 @@ final class ConstraintParser {
 
     private static Constraint foreign(
             Tokens t, @Nullable String name, ForeignKeyParser.Columns columns, int location) {
-        return new Constraint(
-                ConstrType.FOREIGN,
-                name,
-                null,
-                IdentityKind.NONE,
-                List.of(),
-                List.of(),
-                List.of(),
-                List.of(),
-                null,
-                null,
-                null,
-                null,
-                false,
-                false,
-                ForeignKeyParser.read(t, columns),
-                Attributes.NONE,
-                location);
+        return plain(ConstrType.FOREIGN, name, null, location)
+                .withFk(ForeignKeyParser.read(t, columns));
     }
 
     /// Parses the attributes of ALTER CONSTRAINT.
@@ -431,7 +397,7 @@ final class ConstraintParser {
         if (when != IdentityKind.ALWAYS) {
             throw Tokens.error("for a generated column, GENERATED ALWAYS must be specified", place);
         }
-        return generated(ConstrType.GENERATED, name, value.rawExpr(), when, options, location);
+        return value.withGeneratedWhen(when).withOptions(options);
     }
 
     /// Parses an identity column, starting at the options of its sequence.
@@ -444,33 +410,8 @@ final class ConstraintParser {
             }
             t.expect(RPAREN);
         }
-        return generated(ConstrType.IDENTITY, name, null, when, options, location);
-    }
-
-    private static Constraint generated(
-            ConstrType type,
-            @Nullable String name,
-            @Nullable Expression value,
-            IdentityKind when,
-            List<DefElem> options,
-            int location) {
-        return new Constraint(
-                type,
-                name,
-                value,
-                when,
-                List.of(),
-                List.of(),
-                List.of(),
-                options,
-                null,
-                null,
-                null,
-                null,
-                false,
-                false,
-                null,
-                Attributes.NONE,
-                location);
+        return plain(ConstrType.IDENTITY, name, null, location)
+                .withGeneratedWhen(when)
+                .withOptions(options);
     }
 }

@@ -135,10 +135,7 @@ final class CopyParser {
             case ICONST, FCONST, PLUS, MINUS -> new Scalar(DefinitionParser.number(t));
             case LPAREN -> {
                 t.skip();
-                var words = new ArrayList<String>();
-                do {
-                    words.add(SettingParser.word(t));
-                } while (t.accept(COMMA));
+                var words = t.list(() -> SettingParser.word(t));
                 t.expect(RPAREN);
                 yield new DefElem.Names(words);
             }

@@ -50,9 +50,7 @@ final class DefinitionParser {
     }
 
     private static List<DefElem> list(Tokens t, boolean isPrefixed) {
-        t.expect(LPAREN);
-        var list = new ArrayList<DefElem>();
-        do {
+        return t.inParentheses(() -> {
             var location = t.location();
             var name = NameParser.label(t);
             String prefix = null;
@@ -61,10 +59,8 @@ final class DefinitionParser {
                 name = NameParser.label(t);
             }
             var value = t.accept(EQUALS) ? value(t) : null;
-            list.add(new DefElem(prefix, name, value, location));
-        } while (t.accept(COMMA));
-        t.expect(RPAREN);
-        return list;
+            return new DefElem(prefix, name, value, location);
+        });
     }
 
     private static DefElem.Value value(Tokens t) {

@@ -67,13 +67,7 @@ final class DmlParser {
     }
 
     private static List<ResTarget> columns(Tokens t) {
-        t.expect(LPAREN);
-        var columns = new ArrayList<ResTarget>();
-        do {
-            columns.add(column(t));
-        } while (t.accept(COMMA));
-        t.expect(RPAREN);
-        return columns;
+        return t.inParentheses(() -> column(t));
     }
 
     /// Parses a target column with its subscripts and fields.

@@ -319,12 +319,6 @@ final class FromParser {
     }
 
     private static List<ColumnDef> columns(Tokens t) {
-        t.expect(LPAREN);
-        var columns = new ArrayList<ColumnDef>();
-        do {
-            columns.add(DefinitionParser.plainColumn(t));
-        } while (t.accept(COMMA));
-        t.expect(RPAREN);
-        return columns;
+        return t.inParentheses(() -> DefinitionParser.plainColumn(t));
     }
 }

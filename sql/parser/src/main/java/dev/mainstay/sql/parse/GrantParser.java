@@ -93,14 +93,12 @@ final class GrantParser {
     }
 
     private static List<RoleSpec> grantees(Tokens t) {
-        var list = new ArrayList<RoleSpec>();
-        do {
+        return t.list(() -> {
             if (t.is(GROUP) && t.peek(1).isWord()) {
                 t.skip();
             }
-            list.add(NameParser.role(t));
-        } while (t.accept(COMMA));
-        return list;
+            return NameParser.role(t);
+        });
     }
 
     /// Parses `WITH name {OPTION | TRUE | FALSE}, …`.

@@ -6,7 +6,6 @@ import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.TableElement.IndexElem;
 import dev.mainstay.sql.ast.TableStmt.IndexStmt;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -57,11 +56,7 @@ final class IndexParser {
     }
 
     static List<IndexElem> elements(Tokens t) {
-        var list = new ArrayList<IndexElem>();
-        do {
-            list.add(element(t));
-        } while (t.accept(COMMA));
-        return list;
+        return t.list(() -> element(t));
     }
 
     /// A column or an expression in an index or a partition key.

@@ -38,9 +38,7 @@ final class MaintenanceParser {
 
     /// `(name [value], …)`
     static List<DefElem> options(Tokens t) {
-        t.expect(LPAREN);
-        var options = new ArrayList<DefElem>();
-        do {
+        return t.inParentheses(() -> {
             var location = t.location();
             var isAnalyze = t.is(ANALYZE) || t.is(ANALYSE);
             var name = isAnalyze ? "analyze" : NameParser.notReserved(t);
@@ -54,10 +52,8 @@ final class MaintenanceParser {
             } else if (!t.is(COMMA) && !t.is(RPAREN)) {
                 value = new StringValue(SettingParser.word(t));
             }
-            options.add(DefinitionParser.option(name, value, location));
-        } while (t.accept(COMMA));
-        t.expect(RPAREN);
-        return options;
+            return DefinitionParser.option(name, value, location);
+        });
     }
 
     /// Parses WAIT FOR LSN. WAIT and LSN are not keywords in PostgreSQL 15.
@@ -156,11 +152,7 @@ final class MaintenanceParser {
     }
 
     static List<RangeVar> tables(Tokens t) {
-        var tables = new ArrayList<RangeVar>();
-        do {
-            tables.add(FromParser.relation(t));
-        } while (t.accept(COMMA));
-        return tables;
+        return t.list(() -> FromParser.relation(t));
     }
 
     private static int mode(Tokens t) {

@@ -92,18 +92,11 @@ final class NameParser {
 
     /// Parses a comma-separated list of column names.
     static List<String> list(Tokens t) {
-        var names = new ArrayList<String>();
-        do {
-            names.add(column(t));
-        } while (t.accept(COMMA));
-        return names;
+        return t.list(() -> column(t));
     }
 
     static List<String> inParentheses(Tokens t) {
-        t.expect(LPAREN);
-        var names = list(t);
-        t.expect(RPAREN);
-        return names;
+        return t.inParentheses(() -> column(t));
     }
 
     /// Parses an optional column list: `(a, b)`.
@@ -144,11 +137,7 @@ final class NameParser {
     }
 
     static List<RangeVar> relations(Tokens t) {
-        var list = new ArrayList<RangeVar>();
-        do {
-            list.add(relation(t));
-        } while (t.accept(COMMA));
-        return list;
+        return t.list(() -> relation(t));
     }
 
     /// Parses `OPERATOR(pg_catalog.+)`, including the keyword and the parentheses.
@@ -221,11 +210,7 @@ final class NameParser {
     }
 
     static List<RoleSpec> roles(Tokens t) {
-        var list = new ArrayList<RoleSpec>();
-        do {
-            list.add(role(t));
-        } while (t.accept(COMMA));
-        return list;
+        return t.list(() -> role(t));
     }
 
     /// Parses a role name, and rejects PUBLIC and keywords such as CURRENT_USER.

@@ -260,11 +260,7 @@ final class ObjectParser {
     }
 
     static List<ObjectWithArgs> list(Tokens t, ObjectType kind) {
-        var list = new ArrayList<ObjectWithArgs>();
-        do {
-            list.add(name(t, kind));
-        } while (t.accept(COMMA));
-        return list;
+        return t.list(() -> name(t, kind));
     }
 
     /// Parses DROP.

@@ -29,9 +29,7 @@ final class OperatorParser {
         var parameters = new ArrayList<FunctionParameter>();
         if (!t.accept(STAR)) {
             if (!t.is(ORDER)) {
-                do {
-                    parameters.add(parameter(t));
-                } while (t.accept(COMMA));
+                parameters.addAll(t.list(() -> parameter(t)));
             }
             if (t.is(ORDER)) {
                 throw Tokens.unsupported(

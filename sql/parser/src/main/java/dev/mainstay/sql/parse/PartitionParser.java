@@ -8,7 +8,6 @@ import dev.mainstay.sql.ast.TableElement.PartitionBoundSpec;
 import dev.mainstay.sql.ast.TableElement.PartitionElem;
 import dev.mainstay.sql.ast.TableElement.PartitionSpec;
 import dev.mainstay.sql.error.SqlErrors;
-import java.util.ArrayList;
 import java.util.List;
 
 /// Parses PARTITION BY, and partition bounds.
@@ -20,16 +19,14 @@ final class PartitionParser {
         var location = t.location();
         t.expect(PARTITION, BY);
         var strategy = NameParser.column(t);
-        t.expect(LPAREN);
-        var elements = new ArrayList<PartitionElem>();
-        do {
-            var at = t.location();
-            var key = IndexParser.key(t);
-            var collation = t.accept(COLLATE) ? NameParser.any(t) : List.<String>of();
-            var operators = t.peek().isColumnName() ? NameParser.any(t) : List.<String>of();
-            elements.add(new PartitionElem(key.name(), key.expr(), collation, operators, at));
-        } while (t.accept(COMMA));
-        t.expect(RPAREN);
+        var elements =
+                t.inParentheses(() -> {
+                    var at = t.location();
+                    var key = IndexParser.key(t);
+                    var collation = t.accept(COLLATE) ? NameParser.any(t) : List.<String>of();
+                    var operators = t.peek().isColumnName() ? NameParser.any(t) : List.<String>of();
+                    return new PartitionElem(key.name(), key.expr(), collation, operators, at);
+                });
         return new PartitionSpec(strategy, elements, location);
     }
 

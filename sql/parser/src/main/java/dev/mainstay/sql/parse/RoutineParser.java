@@ -103,9 +103,7 @@ final class RoutineParser {
         t.expect(LPAREN);
         var parameters = new ArrayList<FunctionParameter>();
         if (!t.accept(RPAREN)) {
-            do {
-                parameters.add(parameter(t, hasDefaults));
-            } while (t.accept(COMMA));
+            parameters.addAll(t.list(() -> parameter(t, hasDefaults)));
             t.expect(RPAREN);
         }
         return parameters;

@@ -6,7 +6,6 @@ import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.Expression.ColumnRef;
 import dev.mainstay.sql.ast.Expression.GroupingSet;
 import dev.mainstay.sql.ast.Expression.GroupingSetKind;
-import dev.mainstay.sql.ast.PreparableStmt.IntoClause;
 import dev.mainstay.sql.ast.PreparableStmt.LimitOption;
 import dev.mainstay.sql.ast.PreparableStmt.SelectStmt;
 import dev.mainstay.sql.ast.PreparableStmt.SetOperation;
@@ -14,7 +13,6 @@ import dev.mainstay.sql.ast.ResTarget;
 import dev.mainstay.sql.ast.SortBy;
 import dev.mainstay.sql.ast.TableRef;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
-import dev.mainstay.sql.ast.WindowDef;
 import dev.mainstay.sql.kind.Persistence;
 import java.util.ArrayList;
 import java.util.List;
@@ -130,16 +128,7 @@ final class SelectParser {
 
     /// `SELECT targets FROM table`
     static SelectStmt from(List<ResTarget> targets, TableRef table) {
-        return select(
-                null,
-                null,
-                targets,
-                List.of(table),
-                null,
-                new Grouping(List.of(), false),
-                null,
-                List.of(),
-                List.of());
+        return SelectStmt.of(targets, List.of(table));
     }
 
     private record Grouping(List<Expression> items, boolean isDistinct) {}
@@ -154,39 +143,6 @@ final class SelectParser {
         var grouping = t.accept(GROUP) ? groupBy(t) : new Grouping(List.of(), false);
         var having = t.accept(HAVING) ? ExpressionParser.any(t) : null;
         var windows = WindowParser.clause(t);
-        return select(distinct, into, targets, from, where, grouping, having, windows, List.of());
-    }
-
-    private static SelectStmt values(Tokens t) {
-        t.skip();
-        var rows = new ArrayList<List<Expression>>();
-        do {
-            t.expect(LPAREN);
-            rows.add(ExpressionParser.list(t));
-            t.expect(RPAREN);
-        } while (t.accept(COMMA));
-        return select(
-                null,
-                null,
-                List.of(),
-                List.of(),
-                null,
-                new Grouping(List.of(), false),
-                null,
-                List.of(),
-                rows);
-    }
-
-    private static SelectStmt select(
-            @Nullable List<Expression> distinct,
-            @Nullable IntoClause into,
-            List<ResTarget> targets,
-            List<TableRef> from,
-            @Nullable Expression where,
-            Grouping grouping,
-            @Nullable Expression having,
-            List<WindowDef> windows,
-            List<List<Expression>> values) {
         return new SelectStmt(
                 distinct,
                 into,
@@ -197,7 +153,7 @@ final class SelectParser {
                 grouping.isDistinct,
                 having,
                 windows,
-                values,
+                List.of(),
                 List.of(),
                 null,
                 null,
@@ -210,29 +166,26 @@ final class SelectParser {
                 null);
     }
 
+    private static SelectStmt values(Tokens t) {
+        t.skip();
+        var rows = new ArrayList<List<Expression>>();
+        do {
+            t.expect(LPAREN);
+            rows.add(ExpressionParser.list(t));
+            t.expect(RPAREN);
+        } while (t.accept(COMMA));
+        return SelectStmt.of(List.of(), List.of()).withValuesLists(rows);
+    }
+
     /// `left op right`
     static SelectStmt combine(SetOperation op, boolean isAll, SelectStmt left, SelectStmt right) {
-        return new SelectStmt(
-                null,
-                null,
-                List.of(),
-                List.of(),
-                null,
-                List.of(),
-                false,
-                null,
-                List.of(),
-                List.of(),
-                List.of(),
-                null,
-                null,
-                LimitOption.DEFAULT,
-                List.of(),
-                null,
-                op,
-                isAll,
-                left,
-                right);
+        return SelectStmt.of(List.of(), List.of())
+                .with()
+                .op(op)
+                .all(isAll)
+                .larg(left)
+                .rarg(right)
+                .build();
     }
 
     private static @Nullable List<Expression> distinct(Tokens t) {

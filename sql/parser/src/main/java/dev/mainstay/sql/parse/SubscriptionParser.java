@@ -1,6 +1,5 @@
 package dev.mainstay.sql.parse;
 
-import static dev.mainstay.sql.parse.Token.COMMA;
 import static dev.mainstay.sql.parse.Token.CONNECTION;
 import static dev.mainstay.sql.parse.Token.LPAREN;
 import static dev.mainstay.sql.parse.Token.OWNER;
@@ -16,7 +15,6 @@ import dev.mainstay.sql.ast.ObjectStmt.AlterSubscriptionAction;
 import dev.mainstay.sql.ast.ObjectStmt.AlterSubscriptionStmt;
 import dev.mainstay.sql.ast.ObjectType;
 import dev.mainstay.sql.ast.Statement;
-import java.util.ArrayList;
 import java.util.List;
 
 /// Parses CREATE, ALTER and DROP SUBSCRIPTION.
@@ -89,11 +87,7 @@ final class SubscriptionParser {
 
     private static List<String> publications(Tokens t) {
         t.expect(PUBLICATION);
-        var names = new ArrayList<String>();
-        do {
-            names.add(NameParser.column(t));
-        } while (t.accept(COMMA));
-        return names;
+        return NameParser.list(t);
     }
 
     private static List<DefElem> options(Tokens t) {

@@ -9,6 +9,7 @@ import dev.mainstay.sql.type.Nesting;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The tokens of a text, and the parser's position in them.
@@ -186,6 +187,24 @@ final class Tokens {
     void expect(Token kind, Token next) {
         expect(kind);
         expect(next);
+    }
+
+    /// Parses one or more comma-separated items. The recursive rules of expressions and queries
+    /// have loops of their own, which need less stack.
+    <T> List<T> list(Supplier<T> item) {
+        var items = new ArrayList<T>();
+        do {
+            items.add(item.get());
+        } while (accept(Token.COMMA));
+        return items;
+    }
+
+    /// Parses a [#list] in parentheses.
+    <T> List<T> inParentheses(Supplier<T> item) {
+        expect(Token.LPAREN);
+        var items = list(item);
+        expect(Token.RPAREN);
+        return items;
     }
 
     /// Throws the lexical error that ended the token list, if any.

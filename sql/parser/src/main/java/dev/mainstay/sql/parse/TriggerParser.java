@@ -99,9 +99,7 @@ final class TriggerParser {
             events.add(event);
             t.skip();
             if (event == TriggerEvent.UPDATE && t.accept(OF)) {
-                do {
-                    columns.add(NameParser.column(t));
-                } while (t.accept(COMMA));
+                columns.addAll(NameParser.list(t));
             }
         } while (t.accept(OR));
         return List.copyOf(events);

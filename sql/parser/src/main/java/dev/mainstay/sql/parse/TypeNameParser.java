@@ -64,11 +64,7 @@ final class TypeNameParser {
     }
 
     static List<TypeName> list(Tokens t) {
-        var types = new ArrayList<TypeName>();
-        do {
-            types.add(read(t));
-        } while (t.accept(COMMA));
-        return types;
+        return t.list(() -> read(t));
     }
 
     /// Parses the type of a function's parameter or result, which may also be `table.column%TYPE`.

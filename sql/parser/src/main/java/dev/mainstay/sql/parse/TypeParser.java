@@ -45,12 +45,7 @@ final class TypeParser {
         }
         if (t.accept(ENUM)) {
             t.expect(LPAREN);
-            var labels = new ArrayList<String>();
-            if (!t.is(RPAREN)) {
-                do {
-                    labels.add(t.expect(SCONST));
-                } while (t.accept(COMMA));
-            }
+            List<String> labels = t.is(RPAREN) ? List.of() : t.list(() -> t.expect(SCONST));
             t.expect(RPAREN);
             return new CreateEnumStmt(name, labels, location);
         }
@@ -58,12 +53,8 @@ final class TypeParser {
             return new CreateRangeStmt(name, DefinitionParser.list(t));
         }
         t.expect(LPAREN);
-        var attributes = new ArrayList<ColumnDef>();
-        if (!t.is(RPAREN)) {
-            do {
-                attributes.add(DefinitionParser.plainColumn(t));
-            } while (t.accept(COMMA));
-        }
+        List<ColumnDef> attributes =
+                t.is(RPAREN) ? List.of() : t.list(() -> DefinitionParser.plainColumn(t));
         t.expect(RPAREN);
         return new CompositeTypeStmt(NameParser.relation(name, location), attributes);
     }
