@@ -6,13 +6,12 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.memory.CheckedByteStream;
-import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The codec for arrays of one element type.
-public record ArrayCodec(PgType element) implements Codec {
+public record ArrayCodec(PgType element) implements ContainerCodec {
 
     static final int MAX_DIMENSIONS = 6;
 
@@ -35,34 +34,7 @@ public record ArrayCodec(PgType element) implements Codec {
     }
 
     @Override
-    public Object decode(byte[] binary, int typmod) {
-        return decode(binary, typmod, BinaryInput.Reader.WIRE);
-    }
-
-    @Override
-    public Object decode(byte[] binary, int typmod, Formats formats) {
-        return decode(binary, typmod, BinaryInput.Reader.with(formats));
-    }
-
-    private Object decode(byte[] binary, int typmod, BinaryInput.Reader reader) {
-        try {
-            return read(ByteBuffer.wrap(binary), typmod, reader);
-        } catch (BufferUnderflowException e) {
-            throw StatementErrors.messageTooShort();
-        }
-    }
-
-    @Override
-    public Object load(byte[] row, int from, int to) {
-        return read(ByteBuffer.wrap(row, from, to - from), -1, BinaryInput.Reader.STORED);
-    }
-
-    @Override
-    public Object load(byte[] stored) {
-        return load(stored, 0, stored.length);
-    }
-
-    private PgArray read(ByteBuffer in, int typmod, BinaryInput.Reader reader) {
+    public Object read(ByteBuffer in, int typmod, BinaryInput.Reader reader) {
         int dimensions = in.getInt();
         int flags = in.getInt();
         int oid = in.getInt();
@@ -117,26 +89,12 @@ public record ArrayCodec(PgType element) implements Codec {
     }
 
     @Override
-    public byte[] encode(Object value) {
-        return bytes(value, Codec::encode);
-    }
-
-    @Override
-    public byte[] encode(Object value, Formats formats) {
-        return bytes(value, (codec, part) -> codec.encode(part, formats));
-    }
-
-    @Override
-    public byte[] store(Object value) {
-        return bytes(value, Codec::store);
-    }
-
-    @Override
     public byte[] storeSearchable(Object value) {
-        return bytes(value, Codec::storeSearchable);
+        return write(value, Codec::storeSearchable);
     }
 
-    private static byte[] bytes(Object value, BiFunction<Codec, Object, byte[]> form) {
+    @Override
+    public byte[] write(Object value, BiFunction<Codec, Object, byte[]> form) {
         var array = (PgArray) value;
         var out = new CheckedByteStream(20 + array.elements().length * 8);
         out.putInt(array.dimensions());

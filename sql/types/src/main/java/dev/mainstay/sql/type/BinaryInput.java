@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 public final class BinaryInput {
 
     /// How to read the parts of an array or a row.
-    interface Reader {
+    public interface Reader {
         Reader WIRE = Codec::decode;
         Reader STORED = (codec, bytes, _) -> codec.load(bytes);
 

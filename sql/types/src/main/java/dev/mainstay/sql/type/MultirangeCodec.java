@@ -5,15 +5,13 @@ import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.error.StatementErrors;
-import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.StringJoiner;
 import java.util.function.BiFunction;
 
 /// Multiranges of one range type, as `{[1,3),[5,9)}`.
-public record MultirangeCodec(PgType range, RangeCodec ranges) implements Codec {
+public record MultirangeCodec(PgType range, RangeCodec ranges) implements ContainerCodec {
 
     /// Sorts the ranges, and merges those that touch or overlap.
     public PgMultirange of(Collection<PgRange> parts) {
@@ -104,62 +102,29 @@ public record MultirangeCodec(PgType range, RangeCodec ranges) implements Codec 
     }
 
     @Override
-    public Object decode(byte[] binary, int typmod) {
-        return read(binary, typmod, BinaryInput.Reader.WIRE);
-    }
+    public Object read(ByteBuffer in, int typmod, BinaryInput.Reader reader) {
 
-    @Override
-    public Object decode(byte[] binary, int typmod, Formats formats) {
-        return read(binary, typmod, BinaryInput.Reader.with(formats));
-    }
-
-    @Override
-    public Object load(byte[] stored) {
-        return read(stored, -1, BinaryInput.Reader.STORED);
-    }
-
-    private Object read(byte[] binary, int typmod, BinaryInput.Reader reader) {
-        try {
-            var in = ByteBuffer.wrap(binary);
-            int count = in.getInt();
-            long pointerBytes = Integer.toUnsignedLong(count) * Long.BYTES;
-            if (pointerBytes >= 1 << 30) {
-                // This is PostgreSQL's answer to a text form that is sent as binary.
-                throw new SqlException(
-                        SqlState.INTERNAL_ERROR,
-                        "invalid memory alloc request size " + pointerBytes);
-            }
-            var parts = new CheckedList<PgRange>();
-            for (int i = 0; i < count; i++) {
-                if (BinaryInput.value(in, range, typmod, reader) instanceof PgRange part) {
-                    parts.add(part);
-                }
-            }
-            if (in.hasRemaining()) {
-                throw BinaryInput.bytesBehindRange();
-            }
-            return of(parts);
-        } catch (BufferUnderflowException e) {
-            throw StatementErrors.messageTooShort();
+        int count = in.getInt();
+        long pointerBytes = Integer.toUnsignedLong(count) * Long.BYTES;
+        if (pointerBytes >= 1 << 30) {
+            // This is PostgreSQL's answer to a text form that is sent as binary.
+            throw new SqlException(
+                    SqlState.INTERNAL_ERROR, "invalid memory alloc request size " + pointerBytes);
         }
+        var parts = new CheckedList<PgRange>();
+        for (int i = 0; i < count; i++) {
+            if (BinaryInput.value(in, range, typmod, reader) instanceof PgRange part) {
+                parts.add(part);
+            }
+        }
+        if (in.hasRemaining()) {
+            throw BinaryInput.bytesBehindRange();
+        }
+        return of(parts);
     }
 
     @Override
-    public byte[] encode(Object value) {
-        return bytes(value, Codec::encode);
-    }
-
-    @Override
-    public byte[] encode(Object value, Formats formats) {
-        return bytes(value, (codec, part) -> codec.encode(part, formats));
-    }
-
-    @Override
-    public byte[] store(Object value) {
-        return bytes(value, Codec::store);
-    }
-
-    private byte[] bytes(Object value, BiFunction<Codec, Object, byte[]> form) {
+    public byte[] write(Object value, BiFunction<Codec, Object, byte[]> form) {
         var parts =
                 ((PgMultirange) value)
                         .ranges().stream().map(part -> form.apply(ranges, part)).toList();

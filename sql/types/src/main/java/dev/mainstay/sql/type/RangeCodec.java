@@ -1,9 +1,7 @@
 package dev.mainstay.sql.type;
 
-import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.memory.CheckedByteStream;
 import dev.mainstay.sql.type.PgRange.Bound;
-import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// The codec for ranges of one element type.
 ///
 /// @param isDiscrete whether ranges get the canonical form `[1,5)`
-public record RangeCodec(PgType element, boolean isDiscrete) implements Codec {
+public record RangeCodec(PgType element, boolean isDiscrete) implements ContainerCodec {
 
     private static final int EMPTY = 1;
     private static final int LOWER_INCLUSIVE = 2;
@@ -60,65 +58,33 @@ public record RangeCodec(PgType element, boolean isDiscrete) implements Codec {
     }
 
     @Override
-    public Object decode(byte[] binary, int typmod) {
-        return read(binary, typmod, BinaryInput.Reader.WIRE);
-    }
+    public Object read(ByteBuffer in, int typmod, BinaryInput.Reader reader) {
 
-    @Override
-    public Object decode(byte[] binary, int typmod, Formats formats) {
-        return read(binary, typmod, BinaryInput.Reader.with(formats));
-    }
-
-    @Override
-    public Object load(byte[] stored) {
-        return read(stored, -1, BinaryInput.Reader.STORED);
-    }
-
-    private Object read(byte[] binary, int typmod, BinaryInput.Reader reader) {
-        try {
-            var in = ByteBuffer.wrap(binary);
-            int flags = in.get();
-            if ((flags & EMPTY) != 0) {
-                if (in.hasRemaining()) {
-                    throw BinaryInput.bytesBehindRange();
-                }
-                return PgRange.EMPTY;
-            }
-            var lower =
-                    (flags & LOWER_INFINITE) != 0
-                            ? null
-                            : BinaryInput.value(in, element, typmod, reader);
-            var upper =
-                    (flags & UPPER_INFINITE) != 0
-                            ? null
-                            : BinaryInput.value(in, element, typmod, reader);
+        int flags = in.get();
+        if ((flags & EMPTY) != 0) {
             if (in.hasRemaining()) {
                 throw BinaryInput.bytesBehindRange();
             }
-            return order().between(
-                            new Bound(lower, (flags & LOWER_INCLUSIVE) != 0, true),
-                            new Bound(upper, (flags & UPPER_INCLUSIVE) != 0, false));
-        } catch (BufferUnderflowException e) {
-            throw StatementErrors.messageTooShort();
+            return PgRange.EMPTY;
         }
+        var lower =
+                (flags & LOWER_INFINITE) != 0
+                        ? null
+                        : BinaryInput.value(in, element, typmod, reader);
+        var upper =
+                (flags & UPPER_INFINITE) != 0
+                        ? null
+                        : BinaryInput.value(in, element, typmod, reader);
+        if (in.hasRemaining()) {
+            throw BinaryInput.bytesBehindRange();
+        }
+        return order().between(
+                        new Bound(lower, (flags & LOWER_INCLUSIVE) != 0, true),
+                        new Bound(upper, (flags & UPPER_INCLUSIVE) != 0, false));
     }
 
     @Override
-    public byte[] encode(Object value) {
-        return bytes(value, Codec::encode);
-    }
-
-    @Override
-    public byte[] encode(Object value, Formats formats) {
-        return bytes(value, (codec, part) -> codec.encode(part, formats));
-    }
-
-    @Override
-    public byte[] store(Object value) {
-        return bytes(value, Codec::store);
-    }
-
-    private byte[] bytes(Object value, BiFunction<Codec, Object, byte[]> form) {
+    public byte[] write(Object value, BiFunction<Codec, Object, byte[]> form) {
         var range = (PgRange) value;
         if (range.isEmpty()) {
             return new byte[] {EMPTY};

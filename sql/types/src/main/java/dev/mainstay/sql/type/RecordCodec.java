@@ -2,9 +2,7 @@ package dev.mainstay.sql.type;
 
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlErrors;
-import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.memory.CheckedByteStream;
-import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -15,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// A dropped column remains as a null field of type void. The text and binary formats omit it.
 ///
 /// @param acceptsShort whether a binary value may lack its last fields, which are then null
-public record RecordCodec(int type, List<Field> fields, boolean acceptsShort) implements Codec {
+public record RecordCodec(int type, List<Field> fields, boolean acceptsShort)
+        implements ContainerCodec {
 
     public RecordCodec(int type, List<Field> fields) {
         this(type, fields, false);
@@ -81,30 +80,10 @@ public record RecordCodec(int type, List<Field> fields, boolean acceptsShort) im
     }
 
     @Override
-    public Object decode(byte[] binary, int typmod) {
-        return decode(binary, BinaryInput.Reader.WIRE);
-    }
-
-    @Override
-    public Object decode(byte[] binary, int typmod, Formats formats) {
-        return decode(binary, BinaryInput.Reader.with(formats));
-    }
-
-    private Object decode(byte[] binary, BinaryInput.Reader reader) {
-        checkIsKnown();
-        try {
-            return read(ByteBuffer.wrap(binary), reader);
-        } catch (BufferUnderflowException e) {
-            throw StatementErrors.messageTooShort();
+    public Object read(ByteBuffer in, int typmod, BinaryInput.Reader reader) {
+        if (!reader.equals(BinaryInput.Reader.STORED)) {
+            checkIsKnown();
         }
-    }
-
-    @Override
-    public Object load(byte[] stored) {
-        return read(ByteBuffer.wrap(stored), BinaryInput.Reader.STORED);
-    }
-
-    private PgRecord read(ByteBuffer in, BinaryInput.Reader reader) {
         int expected = (int) fields.stream().filter(field -> !isDropped(field.type())).count();
         int count = in.getInt();
         if (count != expected && !(acceptsShort && count >= 0 && count < expected)) {
@@ -134,26 +113,12 @@ public record RecordCodec(int type, List<Field> fields, boolean acceptsShort) im
     }
 
     @Override
-    public byte[] encode(Object value) {
-        return bytes(value, Codec::encode);
-    }
-
-    @Override
-    public byte[] encode(Object value, Formats formats) {
-        return bytes(value, (codec, part) -> codec.encode(part, formats));
-    }
-
-    @Override
-    public byte[] store(Object value) {
-        return bytes(value, Codec::store);
-    }
-
-    @Override
     public byte[] storeSearchable(Object value) {
-        return bytes(value, Codec::storeSearchable);
+        return write(value, Codec::storeSearchable);
     }
 
-    private static byte[] bytes(Object value, BiFunction<Codec, Object, byte[]> form) {
+    @Override
+    public byte[] write(Object value, BiFunction<Codec, Object, byte[]> form) {
         var row = ((PgRecord) value).withoutDropped();
         var out = new CheckedByteStream(32);
         out.putInt(row.fields().length);
