@@ -59,7 +59,6 @@ final class RoutineCursors {
                                 Boolean.FALSE.equals(isScroll),
                                 false,
                                 false,
-                                false,
                                 select);
                 var raw = new RawStmt(declare, 0, query.length());
                 finish(frame.host.run(new EmbeddedSql(query, raw), own, false));

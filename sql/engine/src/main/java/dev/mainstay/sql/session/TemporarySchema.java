@@ -121,7 +121,7 @@ public final class TemporarySchema {
         if (schema == null) {
             return;
         }
-        var name = new ObjectWithArgs(List.of(schema.name()), -1);
+        var name = new ObjectWithArgs(List.of(schema.name()));
         var statement =
                 new DropStmt(ObjectType.SCHEMA, List.of(name), DropBehavior.CASCADE, true, false);
         context.env.setQuiet(true);

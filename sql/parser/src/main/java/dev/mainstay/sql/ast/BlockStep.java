@@ -31,13 +31,12 @@ public sealed interface BlockStep {
     /// The declaration of a variable.
     ///
     /// @param type null for an alias
-    /// @param isRow true for `%ROWTYPE`, where `type` names a table
+    /// @param type names a table for `%ROWTYPE`
     /// @param value the initial value, or null; for an alias, the name of the aliased variable
     /// @param cursor the query of a bound cursor, or null
     record Declaration(
             String name,
             @Nullable TypeName type,
-            boolean isRow,
             boolean isConstant,
             boolean isNotNull,
             @Nullable String value,

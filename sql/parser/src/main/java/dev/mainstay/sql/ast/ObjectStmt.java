@@ -24,13 +24,10 @@ public sealed interface ObjectStmt extends Statement {
     /// @param type set where the grammar takes a type name: for TYPE, DOMAIN, and the domain of
     ///   DOMCONSTRAINT
     record ObjectWithArgs(
-            List<String> names,
-            @Nullable List<@Nullable TypeName> args,
-            @Nullable TypeName type,
-            int location) {
+            List<String> names, @Nullable List<@Nullable TypeName> args, @Nullable TypeName type) {
 
-        public ObjectWithArgs(List<String> names, int location) {
-            this(names, null, null, location);
+        public ObjectWithArgs(List<String> names) {
+            this(names, null, null);
         }
     }
 
@@ -54,7 +51,6 @@ public sealed interface ObjectStmt extends Statement {
             @Nullable ObjectWithArgs object,
             @Nullable String subname,
             String newname,
-            DropBehavior behavior,
             boolean missingOk)
             implements ObjectStmt {}
 
@@ -83,8 +79,7 @@ public sealed interface ObjectStmt extends Statement {
             boolean ifNotExists)
             implements ObjectStmt {}
 
-    record CreateEnumStmt(List<String> typeName, List<String> vals, int location)
-            implements ObjectStmt {}
+    record CreateEnumStmt(List<String> typeName, List<String> vals) implements ObjectStmt {}
 
     /// ALTER TYPE … ADD VALUE, next to `newValNeighbor` if that is set; or RENAME VALUE if `oldVal`
     /// is set.
@@ -112,7 +107,6 @@ public sealed interface ObjectStmt extends Statement {
             @Nullable String name,
             @Nullable Expression def,
             @Nullable Constraint constraint,
-            DropBehavior behavior,
             boolean missingOk)
             implements ObjectStmt {}
 

@@ -220,10 +220,8 @@ public sealed interface PreparableStmt extends Statement {
     record IntoClause(
             RangeVar rel,
             List<String> colNames,
-            @Nullable String accessMethod,
             List<DefElem> options,
             OnCommitAction onCommit,
-            @Nullable String tableSpaceName,
             boolean skipData) {}
 
     enum OnCommitAction {

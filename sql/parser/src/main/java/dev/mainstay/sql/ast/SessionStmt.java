@@ -77,7 +77,6 @@ public sealed interface SessionStmt extends Statement {
             boolean isScroll,
             boolean isNoScroll,
             boolean isInsensitive,
-            boolean isAsensitive,
             boolean isHold,
             SelectStmt query)
             implements SessionStmt {}
@@ -102,7 +101,6 @@ public sealed interface SessionStmt extends Statement {
             @Nullable PreparableStmt query,
             List<String> attlist,
             boolean isFrom,
-            boolean isProgram,
             @Nullable String filename,
             List<DefElem> options,
             @Nullable Expression whereClause)

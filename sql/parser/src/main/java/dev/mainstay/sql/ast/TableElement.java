@@ -24,7 +24,6 @@ public sealed interface TableElement {
             @Nullable Expression rawDefault,
             @Nullable CollateClause collClause,
             List<Constraint> constraints,
-            List<DefElem> fdwoptions,
             int location)
             implements TableElement {}
 
@@ -147,7 +146,7 @@ public sealed interface TableElement {
             SortBy.Nulls nullsOrdering) {}
 
     /// PARTITION BY; `strategy` as written.
-    record PartitionSpec(String strategy, List<PartitionElem> partParams, int location) {}
+    record PartitionSpec(String strategy, List<PartitionElem> partParams) {}
 
     record PartitionElem(
             @Nullable String name,

@@ -23,8 +23,6 @@ public sealed interface TableStmt extends Statement {
             @Nullable TypeName ofTypename,
             List<DefElem> options,
             OnCommitAction oncommit,
-            @Nullable String tablespacename,
-            @Nullable String accessMethod,
             boolean ifNotExists)
             implements TableStmt {}
 
@@ -47,7 +45,6 @@ public sealed interface TableStmt extends Statement {
             @Nullable String idxname,
             RangeVar relation,
             String accessMethod,
-            @Nullable String tableSpace,
             List<IndexElem> indexParams,
             List<IndexElem> indexIncludingParams,
             List<DefElem> options,

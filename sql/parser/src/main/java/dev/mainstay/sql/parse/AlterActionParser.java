@@ -101,7 +101,7 @@ final class AlterActionParser {
                 yield new DropInherit(NameParser.relation(t));
             }
             case OPTIONS -> {
-                ColumnParser.genericOptions(t);
+                ColumnParser.skipGenericOptions(t);
                 yield new GenericOptions(null);
             }
             default -> throw t.syntaxError();
@@ -176,7 +176,7 @@ final class AlterActionParser {
                 yield new ColumnOptions(name, DefinitionParser.storage(t), true);
             }
             case OPTIONS -> {
-                ColumnParser.genericOptions(t);
+                ColumnParser.skipGenericOptions(t);
                 yield new GenericOptions(name);
             }
             default -> throw t.syntaxError();
@@ -247,9 +247,7 @@ final class AlterActionParser {
         var type = TypeNameParser.read(t);
         var collation = DefinitionParser.collation(t);
         var using = t.accept(USING) ? ExpressionParser.any(t) : null;
-        var column =
-                new ColumnDef(
-                        name, type, null, null, using, collation, List.of(), List.of(), location);
+        var column = new ColumnDef(name, type, null, null, using, collation, List.of(), location);
         return new AlterColumnType(name, column, DropBehavior.RESTRICT);
     }
 
@@ -375,9 +373,7 @@ final class AlterActionParser {
         t.expect(TYPE);
         var type = TypeNameParser.read(t);
         var collation = DefinitionParser.collation(t);
-        var column =
-                new ColumnDef(
-                        name, type, null, null, null, collation, List.of(), List.of(), location);
+        var column = new ColumnDef(name, type, null, null, null, collation, List.of(), location);
         return new AlterColumnType(name, column, NameParser.behavior(t));
     }
 

@@ -2,7 +2,6 @@ package dev.mainstay.sql.parse;
 
 import static dev.mainstay.sql.parse.Token.*;
 
-import dev.mainstay.sql.ast.DropBehavior;
 import dev.mainstay.sql.ast.ObjectStmt;
 import dev.mainstay.sql.ast.ObjectStmt.AlterObjectSchemaStmt;
 import dev.mainstay.sql.ast.ObjectStmt.AlterOwnerStmt;
@@ -108,15 +107,7 @@ final class AlterParser {
             Tokens t, ObjectType kind, ObjectWithArgs object, boolean ifExists) {
         if (t.accept(RENAME)) {
             t.expect(TO);
-            return new RenameStmt(
-                    kind,
-                    null,
-                    null,
-                    object,
-                    null,
-                    NameParser.column(t),
-                    DropBehavior.RESTRICT,
-                    ifExists);
+            return new RenameStmt(kind, null, null, object, null, NameParser.column(t), ifExists);
         }
         if (t.accept(OWNER)) {
             t.expect(TO);

@@ -5,7 +5,6 @@ import static dev.mainstay.sql.parse.Token.*;
 import dev.mainstay.sql.ast.AlterTableCmd;
 import dev.mainstay.sql.ast.AlterTableCmd.AttachPartition;
 import dev.mainstay.sql.ast.AlterTableCmd.DetachPartition;
-import dev.mainstay.sql.ast.DropBehavior;
 import dev.mainstay.sql.ast.ObjectStmt.AlterObjectSchemaStmt;
 import dev.mainstay.sql.ast.ObjectStmt.RenameStmt;
 import dev.mainstay.sql.ast.ObjectType;
@@ -55,15 +54,7 @@ final class AlterTableParser {
     private static Statement rename(
             Tokens t, ObjectType kind, RangeVar relation, boolean ifExists) {
         if (t.accept(TO)) {
-            return new RenameStmt(
-                    kind,
-                    null,
-                    relation,
-                    null,
-                    null,
-                    NameParser.column(t),
-                    DropBehavior.RESTRICT,
-                    ifExists);
+            return new RenameStmt(kind, null, relation, null, null, NameParser.column(t), ifExists);
         }
         var isConstraint = t.accept(CONSTRAINT);
         if (!isConstraint) {
@@ -78,7 +69,6 @@ final class AlterTableParser {
                 null,
                 name,
                 NameParser.column(t),
-                DropBehavior.RESTRICT,
                 ifExists);
     }
 

@@ -37,8 +37,7 @@ final class BlockCursorParser {
                 var name = text.name();
                 var type = TypeNameParser.ofFunction(t);
                 parameters.add(
-                        new Declaration(
-                                name, type, false, false, false, null, null, List.of(), line));
+                        new Declaration(name, type, false, false, null, null, List.of(), line));
             } while (t.accept(COMMA));
             t.expect(RPAREN);
         }

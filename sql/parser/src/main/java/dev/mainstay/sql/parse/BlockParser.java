@@ -131,25 +131,21 @@ final class BlockParser {
             t.expect(FOR);
             var other = t.is(PARAM) ? "$" + t.take() : text.target();
             t.expect(SEMICOLON);
-            return new Declaration(name, null, false, false, false, other, null, List.of(), line);
+            return new Declaration(name, null, false, false, other, null, List.of(), line);
         }
         boolean isScroll = t.is(NO) || text.isWord("scroll");
         if (isScroll || text.isWord("cursor")) {
             var cursor = new BlockCursorParser(text, steps).declaration();
-            return new Declaration(
-                    name, REFCURSOR, false, false, false, null, cursor, List.of(), line);
+            return new Declaration(name, REFCURSOR, false, false, null, cursor, List.of(), line);
         }
         boolean isConstant = text.acceptWord("constant");
         int from = t.index();
         var type = type();
-        boolean isRow = t.is(PERCENT);
-        if (isRow) {
-            t.skip();
+        if (t.accept(PERCENT)) {
             text.expectWord("rowtype");
             var bounds = bounds();
             if (type != null && !bounds.isEmpty()) {
                 type = new TypeName(type.names(), false, false, List.of(), bounds, type.location());
-                isRow = false;
             }
         } else if (type == null) {
             t.rewind(from);
@@ -160,8 +156,7 @@ final class BlockParser {
         boolean hasValue = t.accept(DEFAULT) || t.accept(COLON_EQUALS) || t.accept(EQUALS);
         var value = hasValue ? text.until() : null;
         t.expect(SEMICOLON);
-        return new Declaration(
-                name, type, isRow, isConstant, isNotNull, value, null, collation, line);
+        return new Declaration(name, type, isConstant, isNotNull, value, null, collation, line);
     }
 
     /// Parses `name%TYPE`, or the name before `%ROWTYPE`. Returns null for all other types.

@@ -2,8 +2,6 @@ package dev.mainstay.sql.parse;
 
 import static dev.mainstay.sql.parse.Token.*;
 
-import dev.mainstay.sql.ast.Constant;
-import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.Expression.CollateClause;
 import dev.mainstay.sql.ast.TableElement.ColumnDef;
 import dev.mainstay.sql.ast.TableElement.Constraint;
@@ -28,18 +26,12 @@ final class ColumnParser {
         if (t.accept(COMPRESSION)) {
             compression = t.is(DEFAULT) ? t.take() : NameParser.column(t);
         }
-        var foreign = t.is(OPTIONS) ? genericOptions(t) : List.<DefElem>of();
+        if (t.is(OPTIONS)) {
+            skipGenericOptions(t);
+        }
         var rest = qualifiers(t, name);
         return new ColumnDef(
-                name,
-                type,
-                storage,
-                compression,
-                null,
-                rest.collation,
-                rest.constraints,
-                foreign,
-                location);
+                name, type, storage, compression, null, rest.collation, rest.constraints, location);
     }
 
     static String storage(Tokens t) {
@@ -55,36 +47,24 @@ final class ColumnParser {
         }
         var rest = qualifiers(t, name);
         return new ColumnDef(
-                name,
-                null,
-                null,
-                null,
-                null,
-                rest.collation,
-                rest.constraints,
-                List.of(),
-                location);
+                name, null, null, null, null, rest.collation, rest.constraints, location);
     }
 
-    /// Parses `OPTIONS (name 'value', …)`. In ALTER, each option may begin with ADD, SET or DROP.
-    static List<DefElem> genericOptions(Tokens t) {
+    /// Skips `OPTIONS (name 'value', …)`. In ALTER, each option may begin with ADD, SET or DROP.
+    static void skipGenericOptions(Tokens t) {
         t.expect(OPTIONS, LPAREN);
-        var list = new ArrayList<DefElem>();
         do {
             var isAction = (t.is(ADD) || t.is(SET) || t.is(DROP)) && t.peek(1).isWord();
             var isDropped = isAction && t.is(DROP);
             if (isAction) {
                 t.skip();
             }
-            var location = t.location();
-            var name = NameParser.label(t);
-            list.add(
-                    isDropped
-                            ? DefinitionParser.option(name, (Constant) null, location)
-                            : DefinitionParser.option(name, t.expect(SCONST), location));
+            NameParser.label(t);
+            if (!isDropped) {
+                t.expect(SCONST);
+            }
         } while (t.accept(COMMA));
         t.expect(RPAREN);
-        return list;
     }
 
     /// @param column null for a domain

@@ -118,7 +118,7 @@ final class ConstraintParser {
         return plain(type, name, value, location);
     }
 
-    private static boolean nullsNotDistinct(Tokens t) {
+    static boolean nullsNotDistinct(Tokens t) {
         if (!t.accept(NULLS)) {
             return false;
         }

@@ -74,7 +74,7 @@ final class CopyParser {
         if (where != null && !isFrom) {
             throw Tokens.error("WHERE clause not allowed with COPY TO", at);
         }
-        return new CopyStmt(table, query, columns, isFrom, isProgram, file, options, where);
+        return new CopyStmt(table, query, columns, isFrom, file, options, where);
     }
 
     private static void delimiters(Tokens t, List<DefElem> options) {

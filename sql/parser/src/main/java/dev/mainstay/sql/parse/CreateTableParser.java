@@ -49,12 +49,8 @@ final class CreateTableParser {
             return createAs(t, table, ifNotExists);
         }
         var elements = elements(t, false);
-        var parents = List.<RangeVar>of();
-        if (t.accept(INHERITS)) {
-            t.expect(LPAREN);
-            parents = NameParser.relations(t);
-            t.expect(RPAREN);
-        }
+        List<RangeVar> parents =
+                t.accept(INHERITS) ? t.inParentheses(() -> NameParser.relation(t)) : List.of();
         return finish(t, table, elements, parents, null, null, ifNotExists);
     }
 
@@ -126,10 +122,10 @@ final class CreateTableParser {
             @Nullable TypeName type,
             boolean ifNotExists) {
         var partitioning = t.is(PARTITION) ? PartitionParser.specification(t) : null;
-        var method = t.accept(USING) ? DefinitionParser.tableMethod(t) : null;
+        DefinitionParser.skipTableMethod(t);
         var options = options(t);
         var onCommit = DefinitionParser.onCommit(t);
-        var space = t.accept(TABLESPACE) ? DefinitionParser.tablespace(t) : null;
+        DefinitionParser.skipTablespace(t);
         return new CreateStmt(
                 table,
                 elements,
@@ -139,8 +135,6 @@ final class CreateTableParser {
                 type,
                 options,
                 onCommit,
-                space,
-                method,
                 ifNotExists);
     }
 
@@ -154,13 +148,13 @@ final class CreateTableParser {
 
     private static Statement createAs(Tokens t, RangeVar table, boolean ifNotExists) {
         var columns = NameParser.optionalColumns(t);
-        var method = t.accept(USING) ? DefinitionParser.tableMethod(t) : null;
+        DefinitionParser.skipTableMethod(t);
         var options = options(t);
         var onCommit = DefinitionParser.onCommit(t);
-        var space = t.accept(TABLESPACE) ? DefinitionParser.tablespace(t) : null;
+        DefinitionParser.skipTablespace(t);
         t.expect(AS);
         var query = t.is(EXECUTE) ? PrepareParser.execute(t) : SelectParser.read(t);
-        var into = new IntoClause(table, columns, method, options, onCommit, space, !withData(t));
+        var into = new IntoClause(table, columns, options, onCommit, !withData(t));
         return new CreateTableAsStmt(query, into, ObjectType.TABLE, false, ifNotExists);
     }
 
@@ -180,14 +174,12 @@ final class CreateTableParser {
         var ifNotExists = NameParser.ifNotExists(t);
         var view = NameParser.relation(t).withPersistence(persistence);
         var columns = NameParser.optionalColumns(t);
-        var method = t.accept(USING) ? DefinitionParser.tableMethod(t) : null;
+        DefinitionParser.skipTableMethod(t);
         var options = t.accept(WITH) ? DefinitionParser.storage(t) : List.<DefElem>of();
-        var space = t.accept(TABLESPACE) ? DefinitionParser.tablespace(t) : null;
+        DefinitionParser.skipTablespace(t);
         t.expect(AS);
         var query = SelectParser.read(t);
-        var into =
-                new IntoClause(
-                        view, columns, method, options, OnCommitAction.NOOP, space, !withData(t));
+        var into = new IntoClause(view, columns, options, OnCommitAction.NOOP, !withData(t));
         return new CreateTableAsStmt(query, into, ObjectType.MATVIEW, false, ifNotExists);
     }
 }

@@ -86,7 +86,6 @@ final class DatabaseParser {
 
     /// Parses ALTER DATABASE, starting at the name.
     static Statement alter(Tokens t) {
-        var location = t.location();
         var name = NameParser.column(t);
         if (t.is(SET, TABLESPACE)) {
             t.skip();
@@ -99,7 +98,7 @@ final class DatabaseParser {
             t.expect(COLLATION, VERSION);
             return new ObjectStmt.RefreshCollationStmt(ObjectType.DATABASE, List.of(name));
         }
-        var object = new ObjectWithArgs(List.of(name), location);
+        var object = new ObjectWithArgs(List.of(name));
         var isNamed = t.is(RENAME) || (t.is(OWNER) && t.peek(1) != EQUALS);
         var statement = isNamed ? AlterParser.common(t, ObjectType.DATABASE, object, false) : null;
         if (statement != null) {

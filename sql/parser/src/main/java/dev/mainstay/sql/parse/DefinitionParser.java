@@ -139,7 +139,7 @@ final class DefinitionParser {
 
     /// Returns the target of SELECT INTO.
     static IntoClause into(RangeVar table) {
-        return new IntoClause(table, List.of(), null, List.of(), OnCommitAction.NOOP, null, false);
+        return new IntoClause(table, List.of(), List.of(), OnCommitAction.NOOP, false);
     }
 
     /// Parses a name, a type and an optional collation.
@@ -147,8 +147,7 @@ final class DefinitionParser {
         var location = t.location();
         var name = NameParser.column(t);
         var type = TypeNameParser.read(t);
-        return new ColumnDef(
-                name, type, null, null, null, collation(t), List.of(), List.of(), location);
+        return new ColumnDef(name, type, null, null, null, collation(t), List.of(), location);
     }
 
     /// Parses an optional COLLATE clause.
@@ -160,6 +159,20 @@ final class DefinitionParser {
     /// Parses `word name`. Returns null if `word` does not follow.
     static @Nullable String name(Tokens t, Token word) {
         return t.accept(word) ? NameParser.column(t) : null;
+    }
+
+    /// Skips and checks an optional TABLESPACE clause.
+    static void skipTablespace(Tokens t) {
+        if (t.accept(TABLESPACE)) {
+            tablespace(t);
+        }
+    }
+
+    /// Skips and checks the optional USING clause of a table.
+    static void skipTableMethod(Tokens t) {
+        if (t.accept(USING)) {
+            tableMethod(t);
+        }
     }
 
     /// Parses the name of a relation's tablespace. No other than the default one can exist.

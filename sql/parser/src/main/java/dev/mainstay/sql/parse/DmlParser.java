@@ -137,9 +137,7 @@ final class DmlParser {
             t.expect(CONSTRAINT);
             return new InferClause(List.of(), null, NameParser.column(t), location);
         }
-        t.expect(LPAREN);
         var elements = IndexParser.elements(t);
-        t.expect(RPAREN);
         var where = t.accept(WHERE) ? ExpressionParser.any(t) : null;
         return new InferClause(elements, where, null, location);
     }

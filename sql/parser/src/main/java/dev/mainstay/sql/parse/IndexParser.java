@@ -24,27 +24,15 @@ final class IndexParser {
         t.expect(ON);
         var table = FromParser.relation(t);
         var method = DefinitionParser.name(t, USING);
-        t.expect(LPAREN);
         var elements = elements(t);
-        t.expect(RPAREN);
-        List<IndexElem> including = List.of();
-        if (t.accept(INCLUDE)) {
-            t.expect(LPAREN);
-            including = elements(t);
-            t.expect(RPAREN);
-        }
-        var isNotDistinct = false;
-        if (t.accept(NULLS)) {
-            isNotDistinct = t.accept(NOT);
-            t.expect(DISTINCT);
-        }
+        List<IndexElem> including = t.accept(INCLUDE) ? elements(t) : List.of();
+        var isNotDistinct = ConstraintParser.nullsNotDistinct(t);
         var options = t.accept(WITH) ? DefinitionParser.storage(t) : List.<DefElem>of();
-        var space = t.accept(TABLESPACE) ? DefinitionParser.tablespace(t) : null;
+        DefinitionParser.skipTablespace(t);
         return new IndexStmt(
                 name,
                 table,
                 method == null ? "btree" : method,
-                space,
                 elements,
                 including,
                 options,
@@ -56,7 +44,7 @@ final class IndexParser {
     }
 
     static List<IndexElem> elements(Tokens t) {
-        return t.list(() -> element(t));
+        return t.inParentheses(() -> element(t));
     }
 
     /// A column or an expression in an index or a partition key.

@@ -115,7 +115,6 @@ final class ObjectParser {
 
     /// Parses the name of an object of this kind.
     static ObjectWithArgs name(Tokens t, ObjectType kind) {
-        var location = t.location();
         return switch (kind) {
             case TYPE, DOMAIN, DOMCONSTRAINT -> type(t);
             case FUNCTION, PROCEDURE, ROUTINE -> function(t);
@@ -125,7 +124,7 @@ final class ObjectParser {
                 var names = new ArrayList<>(NameParser.any(t));
                 t.expect(USING);
                 names.addFirst(NameParser.column(t));
-                yield new ObjectWithArgs(names, location);
+                yield new ObjectWithArgs(names);
             }
             case POLICY, RULE, TRIGGER, TABCONSTRAINT -> ofTable(t, kind);
             case CAST -> cast(t);
@@ -133,10 +132,9 @@ final class ObjectParser {
                 t.expect(FOR);
                 var type = TypeNameParser.read(t);
                 t.expect(LANGUAGE);
-                yield new ObjectWithArgs(List.of(NameParser.column(t)), null, type, location);
+                yield new ObjectWithArgs(List.of(NameParser.column(t)), null, type);
             }
-            case LARGEOBJECT ->
-                    new ObjectWithArgs(List.of(DefinitionParser.number(t).text()), location);
+            case LARGEOBJECT -> new ObjectWithArgs(List.of(DefinitionParser.number(t).text()));
             case TABLE,
                     VIEW,
                     MATVIEW,
@@ -152,7 +150,7 @@ final class ObjectParser {
                     TSDICTIONARY,
                     TSPARSER,
                     TSTEMPLATE ->
-                    new ObjectWithArgs(NameParser.any(t), location);
+                    new ObjectWithArgs(NameParser.any(t));
             case ACCESS_METHOD,
                     DATABASE,
                     EVENT_TRIGGER,
@@ -166,27 +164,25 @@ final class ObjectParser {
                     SCHEMA,
                     SUBSCRIPTION,
                     TABLESPACE ->
-                    new ObjectWithArgs(List.of(NameParser.column(t)), location);
+                    new ObjectWithArgs(List.of(NameParser.column(t)));
         };
     }
 
     private static ObjectWithArgs cast(Tokens t) {
-        var location = t.location();
         t.expect(LPAREN);
         var from = TypeNameParser.read(t);
         t.expect(AS);
         var to = TypeNameParser.read(t);
         t.expect(RPAREN);
-        return new ObjectWithArgs(List.of(), List.of(from, to), null, location);
+        return new ObjectWithArgs(List.of(), List.of(from, to), null);
     }
 
     private static ObjectWithArgs type(Tokens t) {
         var type = TypeNameParser.read(t);
-        return new ObjectWithArgs(type.names(), null, type, type.location());
+        return new ObjectWithArgs(type.names(), null, type);
     }
 
     private static ObjectWithArgs ofTable(Tokens t, ObjectType kind) {
-        var location = t.location();
         var name = NameParser.column(t);
         t.expect(ON);
         if (kind == ObjectType.TABCONSTRAINT && t.is(DOMAIN) && t.peek(1).isColumnName()) {
@@ -194,22 +190,21 @@ final class ObjectParser {
             var at = t.location();
             var domain = NameParser.any(t);
             var type = new TypeName(domain, false, false, List.of(), List.of(), at);
-            return new ObjectWithArgs(List.of(name), null, type, location);
+            return new ObjectWithArgs(List.of(name), null, type);
         }
         var names = new ArrayList<>(NameParser.any(t));
         names.add(name);
-        return new ObjectWithArgs(names, location);
+        return new ObjectWithArgs(names);
     }
 
     /// Parses a function name with optional argument types.
     static ObjectWithArgs function(Tokens t) {
-        var location = t.location();
         var names =
                 t.peek().isColumnName() && t.peek(1) != LPAREN && t.peek(1) != DOT
                         ? List.of(t.take())
                         : NameParser.function(t);
         if (!t.is(LPAREN)) {
-            return new ObjectWithArgs(names, location);
+            return new ObjectWithArgs(names);
         }
         var types = new ArrayList<@Nullable TypeName>();
         for (var parameter : RoutineParser.parameters(t, false)) {
@@ -217,11 +212,10 @@ final class ObjectParser {
                 types.add(parameter.argType());
             }
         }
-        return new ObjectWithArgs(names, types, null, location);
+        return new ObjectWithArgs(names, types, null);
     }
 
     private static ObjectWithArgs aggregate(Tokens t) {
-        var location = t.location();
         var names = NameParser.function(t);
         t.expect(LPAREN);
         var types = new ArrayList<@Nullable TypeName>();
@@ -234,7 +228,7 @@ final class ObjectParser {
             }
         }
         t.expect(RPAREN);
-        return new ObjectWithArgs(names, types, null, location);
+        return new ObjectWithArgs(names, types, null);
     }
 
     private static void aggregated(Tokens t, List<@Nullable TypeName> types) {
@@ -244,7 +238,6 @@ final class ObjectParser {
     }
 
     private static ObjectWithArgs operator(Tokens t) {
-        var location = t.location();
         var names = NameParser.operator(t);
         t.expect(LPAREN);
         var types = new ArrayList<@Nullable TypeName>();
@@ -256,7 +249,7 @@ final class ObjectParser {
         t.expect(COMMA);
         types.add(t.accept(NONE) ? null : TypeNameParser.read(t));
         t.expect(RPAREN);
-        return new ObjectWithArgs(names, types, null, location);
+        return new ObjectWithArgs(names, types, null);
     }
 
     static List<ObjectWithArgs> list(Tokens t, ObjectType kind) {

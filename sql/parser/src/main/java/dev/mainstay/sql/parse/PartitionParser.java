@@ -16,7 +16,6 @@ final class PartitionParser {
     private PartitionParser() {}
 
     static PartitionSpec specification(Tokens t) {
-        var location = t.location();
         t.expect(PARTITION, BY);
         var strategy = NameParser.column(t);
         var elements =
@@ -27,7 +26,7 @@ final class PartitionParser {
                     var operators = t.peek().isColumnName() ? NameParser.any(t) : List.<String>of();
                     return new PartitionElem(key.name(), key.expr(), collation, operators, at);
                 });
-        return new PartitionSpec(strategy, elements, location);
+        return new PartitionSpec(strategy, elements);
     }
 
     /// `FOR VALUES …` or DEFAULT.

@@ -79,7 +79,6 @@ final class PrepareParser {
                 options.contains(SCROLL),
                 options.contains(NO),
                 options.contains(INSENSITIVE),
-                options.contains(ASENSITIVE),
                 isHold,
                 SelectParser.read(t));
     }

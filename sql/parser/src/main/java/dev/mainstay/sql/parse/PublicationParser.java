@@ -37,10 +37,9 @@ final class PublicationParser {
 
     /// Parses ALTER PUBLICATION, starting at the name.
     static Statement alter(Tokens t) {
-        var location = t.location();
         var name = NameParser.column(t);
         if (t.is(RENAME) || t.is(OWNER)) {
-            var object = new ObjectWithArgs(List.of(name), location);
+            var object = new ObjectWithArgs(List.of(name));
             var statement = AlterParser.common(t, ObjectType.PUBLICATION, object, false);
             if (statement != null) {
                 return statement;

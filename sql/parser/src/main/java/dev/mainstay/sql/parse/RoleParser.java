@@ -5,7 +5,6 @@ import static dev.mainstay.sql.parse.Token.*;
 import dev.mainstay.sql.ast.Constant;
 import dev.mainstay.sql.ast.Constant.IntegerValue;
 import dev.mainstay.sql.ast.DefElem;
-import dev.mainstay.sql.ast.DropBehavior;
 import dev.mainstay.sql.ast.ObjectStmt.ObjectWithArgs;
 import dev.mainstay.sql.ast.ObjectStmt.RenameStmt;
 import dev.mainstay.sql.ast.ObjectType;
@@ -136,7 +135,6 @@ final class RoleParser {
             var database = database(t);
             return new AlterRoleSetStmt(null, database, SettingParser.setOrReset(t));
         }
-        var location = t.location();
         var role = NameParser.role(t);
         if (t.accept(RENAME)) {
             t.expect(TO);
@@ -145,16 +143,9 @@ final class RoleParser {
                 t.rewind(t.index() - 3);
                 NameParser.roleName(t);
             }
-            var object = new ObjectWithArgs(List.of(role.text()), location);
+            var object = new ObjectWithArgs(List.of(role.text()));
             return new RenameStmt(
-                    ObjectType.ROLE,
-                    null,
-                    null,
-                    object,
-                    null,
-                    NameParser.roleName(t),
-                    DropBehavior.RESTRICT,
-                    false);
+                    ObjectType.ROLE, null, null, object, null, NameParser.roleName(t), false);
         }
         if (isGroup) {
             var isAdded = t.accept(ADD);

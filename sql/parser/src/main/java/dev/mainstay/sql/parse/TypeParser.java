@@ -7,7 +7,6 @@ import static dev.mainstay.sql.parse.Token.*;
 
 import dev.mainstay.sql.ast.AlterDomainAction;
 import dev.mainstay.sql.ast.AlterTableCmd;
-import dev.mainstay.sql.ast.DropBehavior;
 import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.ObjectStmt.AlterDomainStmt;
 import dev.mainstay.sql.ast.ObjectStmt.AlterEnumStmt;
@@ -47,7 +46,7 @@ final class TypeParser {
             t.expect(LPAREN);
             List<String> labels = t.is(RPAREN) ? List.of() : t.list(() -> t.expect(SCONST));
             t.expect(RPAREN);
-            return new CreateEnumStmt(name, labels, location);
+            return new CreateEnumStmt(name, labels);
         }
         if (t.accept(RANGE)) {
             return new CreateRangeStmt(name, DefinitionParser.list(t));
@@ -68,6 +67,7 @@ final class TypeParser {
             var attribute = NameParser.column(t);
             t.expect(TO);
             var renamed = NameParser.column(t);
+            NameParser.behavior(t);
             return new RenameStmt(
                     ObjectType.ATTRIBUTE,
                     ObjectType.TYPE,
@@ -75,7 +75,6 @@ final class TypeParser {
                     null,
                     attribute,
                     renamed,
-                    NameParser.behavior(t),
                     false);
         }
         if (t.is(RENAME, VALUE)) {
@@ -104,7 +103,7 @@ final class TypeParser {
 
     private static Statement common(Tokens t, ObjectType kind, List<String> name, int location) {
         var type = new TypeName(name, false, false, List.of(), List.of(), location);
-        var object = new ObjectWithArgs(name, null, type, location);
+        var object = new ObjectWithArgs(name, null, type);
         var statement = AlterParser.common(t, kind, object, false);
         if (statement != null) {
             return statement;
@@ -153,13 +152,13 @@ final class TypeParser {
                     t.skip();
                     var ifExists = NameParser.ifExists(t);
                     var constraint = NameParser.column(t);
+                    NameParser.behavior(t);
                     return new AlterDomainStmt(
                             AlterDomainAction.DROP_CONSTRAINT,
                             name,
                             constraint,
                             null,
                             null,
-                            NameParser.behavior(t),
                             ifExists);
                 }
                 t.expect(NOT, NULL);
@@ -203,10 +202,9 @@ final class TypeParser {
                 ObjectType.DOMCONSTRAINT,
                 null,
                 null,
-                new ObjectWithArgs(domain, null, type, location),
+                new ObjectWithArgs(domain, null, type),
                 constraint,
                 NameParser.column(t),
-                DropBehavior.RESTRICT,
                 false);
     }
 
@@ -216,7 +214,6 @@ final class TypeParser {
             @Nullable String constraintName,
             @Nullable Expression value,
             @Nullable Constraint constraint) {
-        return new AlterDomainStmt(
-                action, name, constraintName, value, constraint, DropBehavior.RESTRICT, false);
+        return new AlterDomainStmt(action, name, constraintName, value, constraint, false);
     }
 }

@@ -43,7 +43,6 @@ final class UpdatableViews {
     record ResolvedView(
             Relation base,
             boolean isOnly,
-            int entry,
             List<Expr> columns,
             List<Expr> conditions,
             boolean isBarrier,
@@ -167,7 +166,6 @@ final class UpdatableViews {
         return new ResolvedView(
                 below.base(),
                 below.isOnly(),
-                entry,
                 columns,
                 conditions,
                 isBarrier,
@@ -278,7 +276,6 @@ final class UpdatableViews {
         return new ResolvedView(
                 relation,
                 table.isOnly(),
-                entry,
                 columns,
                 List.of(),
                 false,

@@ -5,7 +5,6 @@ import dev.mainstay.sql.ast.PreparableStmt;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.function.Env;
-import dev.mainstay.sql.kind.Copyable;
 import dev.mainstay.sql.kind.Volatility;
 import dev.mainstay.sql.plan.tree.OpenRelations;
 import dev.mainstay.sql.plan.tree.Plan;
@@ -43,7 +42,6 @@ import org.jspecify.annotations.Nullable;
 /// @param policies decides for which roles the plan is right
 /// @param made when it was planned, by `System.nanoTime`
 /// @param past not null if the statement has FOR SYSTEM_TIME, so that this plan only describes it
-@Copyable
 public record PlannedStatement(
         Plan.Statement plan,
         @Nullable SqlException failure,
@@ -65,7 +63,7 @@ public record PlannedStatement(
         long made,
         long planningNanos,
         @Nullable Analysis past)
-        implements Prepared, PlannedStatementBuilder.With {
+        implements Prepared {
 
     /// What is needed to analyze a statement again.
     record Analysis(StatementSource source, @Nullable VariableResolver variables) {
@@ -175,11 +173,27 @@ public record PlannedStatement(
 
     /// Returns the plan of a template as that of a statement without parameters.
     public PlannedStatement withConstants(@Nullable Object[] values) {
-        return with().query(null)
-                .isSensitive(false)
-                .parameterTypes(List.of())
-                .constants(values)
-                .build();
+        return new PlannedStatement(
+                plan,
+                failure,
+                null,
+                false,
+                List.of(),
+                values,
+                columns,
+                accesses,
+                locks,
+                partitionLocks,
+                schemas,
+                routines,
+                dependencies,
+                proof,
+                isDiagnostic,
+                isSpeculative,
+                policies,
+                made,
+                planningNanos,
+                past);
     }
 
     @Override
