@@ -1,5 +1,7 @@
 package dev.mainstay.sql.service;
 
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
 import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -88,4 +90,24 @@ public interface ReplicationSlots {
 
     /// Returns the rows `(lsn, xid, data)` of a logical slot's changes.
     Iterator<@Nullable Object> changes(ChangeRequest request);
+
+    /// Throws unless a text is a valid name of a slot.
+    static void checkName(String name) {
+        if (name.isEmpty()) {
+            throw new SqlException(
+                    SqlState.INVALID_NAME, "replication slot name \"\" is too short");
+        }
+        if (name.length() > 63) {
+            throw new SqlException(
+                    SqlState.NAME_TOO_LONG, "replication slot name \"" + name + "\" is too long");
+        }
+        if (!name.matches("[a-z0-9_]+")) {
+            throw new SqlException(
+                            SqlState.INVALID_NAME,
+                            "replication slot name \"" + name + "\" contains invalid character")
+                    .withHint(
+                            "Replication slot names may only contain lower case letters, numbers,"
+                                    + " and the underscore character.");
+        }
+    }
 }

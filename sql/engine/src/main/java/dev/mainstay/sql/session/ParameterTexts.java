@@ -3,6 +3,7 @@ package dev.mainstay.sql.session;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.log.Secrets;
 import dev.mainstay.sql.type.PgType;
+import dev.mainstay.sql.type.Texts;
 import java.util.List;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
@@ -49,17 +50,7 @@ final class ParameterTexts {
     }
 
     private static String literal(String text, long bytesMax) {
-        int end = 0;
-        for (long bytes = 0; end < text.length(); ) {
-            int c = text.codePointAt(end);
-            bytes += c < 0x80 ? 1 : c < 0x800 ? 2 : c < 0x10000 ? 3 : 4;
-            if (bytes > bytesMax) {
-                break;
-            }
-            end += Character.charCount(c);
-        }
-        return "'"
-                + text.substring(0, end).replace("'", "''")
-                + (end < text.length() ? "...'" : "'");
+        var shown = Texts.clip(text, Math.clamp(bytesMax, 0, Integer.MAX_VALUE));
+        return "'" + shown.replace("'", "''") + (shown.length() < text.length() ? "...'" : "'");
     }
 }

@@ -193,7 +193,7 @@ public final class SessionSlots implements ReplicationSlots {
 
     private long add(Definition slot, Supplier<Long> creation) {
         var name = slot.name();
-        checkName(name);
+        ReplicationSlots.checkName(name);
         checkFailover(slot);
         if (slot.plugin() != null) {
             LogicalDecoder.checkPlugin(slot.plugin());
@@ -249,21 +249,6 @@ public final class SessionSlots implements ReplicationSlots {
                             }
                             return slot;
                         });
-    }
-
-    private static void checkName(String name) {
-        if (name.isEmpty()) {
-            throw new SqlException(
-                    SqlState.INVALID_NAME, "replication slot name \"\" is too short");
-        }
-        if (!name.matches("[a-z0-9_]*")) {
-            throw new SqlException(
-                            SqlState.INVALID_NAME,
-                            "replication slot name \"" + name + "\" contains invalid character")
-                    .withHint(
-                            "Replication slot names may only contain lower case letters, numbers,"
-                                    + " and the underscore character.");
-        }
     }
 
     private boolean tryLock(String name, boolean waits) {

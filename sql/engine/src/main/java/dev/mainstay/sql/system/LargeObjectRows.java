@@ -6,6 +6,7 @@ import dev.mainstay.sql.largeobject.LargeObject;
 import dev.mainstay.sql.largeobject.LargeObjectReader;
 import dev.mainstay.sql.service.SystemTables;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -63,17 +64,7 @@ public record LargeObjectRows(Env env, SystemTables others) implements SystemTab
             Iterable<T> stored,
             Function<T, SystemRowBuilder> row) {
 
-        var second = stored.iterator();
-        return new Iterator<>() {
-            @Override
-            public boolean hasNext() {
-                return first.hasNext() || second.hasNext();
-            }
-
-            @Override
-            public @Nullable Object[] next() {
-                return first.hasNext() ? first.next() : row.apply(second.next()).build();
-            }
-        };
+        var second = LazyRows.map(stored.iterator(), one -> row.apply(one).build());
+        return LazyRows.flatten(List.of(first, second), part -> part);
     }
 }

@@ -2,7 +2,6 @@ package dev.mainstay.sql.system;
 
 import dev.mainstay.sql.catalog.CatalogView;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -39,24 +38,11 @@ final class RelationGroups {
 
     /// Returns all rows, and computes those of a group when the reader reaches it.
     static Iterator<@Nullable Object[]> stream(SystemScan.Table source, SystemScan request) {
-        var groups = of(request.catalog()).iterator();
-        return new Iterator<>() {
-            private Iterator<@Nullable Object[]> rows = Collections.emptyIterator();
-
-            @Override
-            public boolean hasNext() {
-                while (!rows.hasNext() && groups.hasNext()) {
+        return LazyRows.flatten(
+                of(request.catalog()),
+                group -> {
                     request.env().checkCancelled();
-                    rows = rows(source, request, groups.next()).iterator();
-                }
-                return rows.hasNext();
-            }
-
-            @Override
-            public @Nullable Object[] next() {
-                var _ = hasNext();
-                return rows.next();
-            }
-        };
+                    return rows(source, request, group).iterator();
+                });
     }
 }

@@ -22,12 +22,9 @@ import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.largeobject.LargeObject;
 import dev.mainstay.sql.largeobject.LargeObjectReader;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
-import java.util.NoSuchElementException;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -91,7 +88,8 @@ public final class RoleDependencies {
                 boolean hasRoles =
                         request.catalog().roles().stream()
                                 .anyMatch(role -> !CatalogKeys.isBuiltIn(role.oid()));
-                return flatten(hasRoles ? databases : List.of(), oid -> ofDatabase(request, oid));
+                return LazyRows.flatten(
+                        hasRoles ? databases : List.of(), oid -> ofDatabase(request, oid));
             }
         };
     }
@@ -110,8 +108,9 @@ public final class RoleDependencies {
                         : LargeObjectReader.ofNewest(
                                 env.session().current().transaction(), database);
         var large =
-                flatten(reader.objects(request.oid(OBJECT)), one -> ofLargeObject(one, database));
-        return flatten(List.of(found.rows.iterator(), large), part -> part);
+                LazyRows.flatten(
+                        reader.objects(request.oid(OBJECT)), one -> ofLargeObject(one, database));
+        return LazyRows.flatten(List.of(found.rows.iterator(), large), part -> part);
     }
 
     private static Iterator<@Nullable Object[]> ofLargeObject(LargeObject object, int database) {
@@ -180,30 +179,5 @@ public final class RoleDependencies {
                             .letter(type)
                             .build());
         }
-    }
-
-    /// Returns the rows of all parts. Unlike a stream's iterator, it buffers no part.
-    private static <T> Iterator<@Nullable Object[]> flatten(
-            Iterable<T> parts, Function<T, Iterator<@Nullable Object[]>> rowsOf) {
-        var remaining = parts.iterator();
-        return new Iterator<>() {
-            private Iterator<@Nullable Object[]> current = Collections.emptyIterator();
-
-            @Override
-            public boolean hasNext() {
-                while (!current.hasNext() && remaining.hasNext()) {
-                    current = rowsOf.apply(remaining.next());
-                }
-                return current.hasNext();
-            }
-
-            @Override
-            public @Nullable Object[] next() {
-                if (!hasNext()) {
-                    throw new NoSuchElementException();
-                }
-                return current.next();
-            }
-        };
     }
 }

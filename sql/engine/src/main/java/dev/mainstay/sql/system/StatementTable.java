@@ -29,17 +29,8 @@ record StatementTable(StatementDetails.Kind kind) implements SystemScan.Table {
                         .session()
                         .serverRows()
                         .statementRows(new StatementDetails(kind, database, queryId, 0));
-        return new Iterator<>() {
-            @Override
-            public boolean hasNext() {
-                return rows.hasNext();
-            }
-
-            @Override
-            public @Nullable Object[] next() {
-                var values = rows.next();
-                return columns.stream().map(column -> values.get(column.name())).toArray();
-            }
-        };
+        return LazyRows.map(
+                rows,
+                values -> columns.stream().map(column -> values.get(column.name())).toArray());
     }
 }

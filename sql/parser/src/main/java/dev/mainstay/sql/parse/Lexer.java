@@ -4,6 +4,7 @@ import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.type.Ascii;
 import dev.mainstay.sql.type.NumberSpelling;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
@@ -223,18 +224,7 @@ final class Lexer {
             return;
         }
         var word = text.substring(start, i);
-        add(Token.IDENT, start, i, truncate(isPlain ? word : fold(word)));
-    }
-
-    /// Only ASCII letters are folded, as PostgreSQL does in a multi-byte encoding.
-    static String fold(String word) {
-        var folded = word.toCharArray();
-        for (var i = 0; i < folded.length; i++) {
-            if (folded[i] >= 'A' && folded[i] <= 'Z') {
-                folded[i] = (char) (folded[i] + 32);
-            }
-        }
-        return new String(folded);
+        add(Token.IDENT, start, i, truncate(isPlain ? word : Ascii.lower(word)));
     }
 
     private String truncate(String name) {

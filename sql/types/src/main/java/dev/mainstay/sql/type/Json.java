@@ -254,4 +254,16 @@ public sealed interface Json extends Comparable<Json> {
         }
         return order;
     }
+
+    /// Returns the name of the type, as `jsonb_typeof` does.
+    default String typeName() {
+        return switch (this) {
+            case Null _ -> "null";
+            case Bool _ -> "boolean";
+            case Numeral _ -> "number";
+            case Text _ -> "string";
+            case Array _ -> "array";
+            case Members _ -> "object";
+        };
+    }
 }

@@ -63,7 +63,7 @@ public final class NestedArrayBuilder {
                         elements.toArray());
     }
 
-    private static int[] prepend(int first, int[] rest) {
+    public static int[] prepend(int first, int[] rest) {
         int[] all = new int[rest.length + 1];
         all[0] = first;
         System.arraycopy(rest, 0, all, 1, rest.length);

@@ -40,7 +40,7 @@ final class JsonbCasts {
     }
 
     private static boolean isNull(@Nullable Object value) {
-        return JsonbFunctions.typeOf(json(value)).equals("null");
+        return json(value) instanceof Json.Null;
     }
 
     private static Json.Numeral number(Json value, String type) {
@@ -63,7 +63,7 @@ final class JsonbCasts {
     }
 
     private static SqlException cannotCast(Json value, String type) {
-        var kind = value instanceof Json.Numeral ? "numeric" : JsonbFunctions.typeOf(value);
+        var kind = value instanceof Json.Numeral ? "numeric" : value.typeName();
         return SqlErrors.invalidParameter("cannot cast jsonb " + kind + " to type " + type);
     }
 }

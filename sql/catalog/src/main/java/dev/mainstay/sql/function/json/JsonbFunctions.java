@@ -27,7 +27,7 @@ final class JsonbFunctions {
                 .two("jsonb_array_element_text", (_, a, b) -> show(outermost(json(a), int4(b))))
                 .two("jsonb_extract_path", (_, a, b) -> path(json(a), array(b)))
                 .two("jsonb_extract_path_text", (_, a, b) -> show(path(json(a), array(b))))
-                .one("jsonb_typeof", (_, a) -> typeOf(json(a)))
+                .one("jsonb_typeof", (_, a) -> json(a).typeName())
                 .one("jsonb_array_length", (_, a) -> length(json(a)))
                 .one("jsonb_pretty", (_, a) -> JsonWriter.pretty(json(a)))
                 .rows("jsonb_object_keys", (_, a) -> keys(json(a[0])))
@@ -83,17 +83,6 @@ final class JsonbFunctions {
             }
         }
         return found;
-    }
-
-    static String typeOf(Json value) {
-        return switch (value) {
-            case Json.Null _ -> "null";
-            case Json.Bool _ -> "boolean";
-            case Json.Numeral _ -> "number";
-            case Json.Text _ -> "string";
-            case Json.Array _ -> "array";
-            case Json.Members _ -> "object";
-        };
     }
 
     private static int length(Json value) {

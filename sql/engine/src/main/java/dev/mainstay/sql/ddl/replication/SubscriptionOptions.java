@@ -5,8 +5,8 @@ import dev.mainstay.sql.catalog.Subscription;
 import dev.mainstay.sql.ddl.DefinitionOptions;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.error.StatementErrors;
+import dev.mainstay.sql.service.ReplicationSlots;
 import dev.mainstay.sql.type.BooleanOption;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Oids;
@@ -97,7 +97,7 @@ final class SubscriptionOptions {
             return level(text);
         }
         if (option.defname().equals("slot_name") && !text.equals(NONE)) {
-            checkSlotName(text);
+            ReplicationSlots.checkName(text);
         }
         return text;
     }
@@ -117,25 +117,6 @@ final class SubscriptionOptions {
                                     "Available values: local, remote_write, remote_apply, on,"
                                             + " off.");
         };
-    }
-
-    private static void checkSlotName(String name) {
-        if (name.isEmpty()) {
-            throw new SqlException(
-                    SqlState.INVALID_NAME, "replication slot name \"\" is too short");
-        }
-        if (name.length() > 63) {
-            throw new SqlException(
-                    SqlState.NAME_TOO_LONG, "replication slot name \"" + name + "\" is too long");
-        }
-        if (!name.matches("[a-z0-9_]+")) {
-            throw new SqlException(
-                            SqlState.INVALID_NAME,
-                            "replication slot name \"" + name + "\" contains invalid character")
-                    .withHint(
-                            "Replication slot names may only contain lower case letters, numbers,"
-                                    + " and the underscore character.");
-        }
     }
 
     boolean isOn(String name, boolean otherwise) {

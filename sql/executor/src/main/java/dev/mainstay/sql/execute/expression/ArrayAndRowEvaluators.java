@@ -7,6 +7,7 @@ import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.NamedTypes;
+import dev.mainstay.sql.type.NestedArrayBuilder;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgRecord;
@@ -82,16 +83,9 @@ final class ArrayAndRowEvaluators {
         }
         return new PgArray(
                 elementType,
-                prepend(arrays.length, first.lengths()),
-                prepend(1, first.lowerBounds()),
+                NestedArrayBuilder.prepend(arrays.length, first.lengths()),
+                NestedArrayBuilder.prepend(1, first.lowerBounds()),
                 elements.toArray());
-    }
-
-    private static int[] prepend(int first, int[] rest) {
-        var all = new int[rest.length + 1];
-        all[0] = first;
-        System.arraycopy(rest, 0, all, 1, rest.length);
-        return all;
     }
 
     private static SqlException mismatch() {

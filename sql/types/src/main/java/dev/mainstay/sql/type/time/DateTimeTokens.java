@@ -96,7 +96,7 @@ final class DateTimeTokens {
             throw DateTimeParseError.format();
         }
         kinds[count] = kind;
-        fields[count++] = kind == Kind.NUMBER || kind == Kind.TIME ? field : lower(field);
+        fields[count++] = kind == Kind.NUMBER || kind == Kind.TIME ? field : Ascii.lower(field);
     }
 
     private char peek() {
@@ -147,7 +147,7 @@ final class DateTimeTokens {
         char c = peek();
         boolean isDate = c == '-' || c == '/' || c == '.';
         if (c == '+' || isDigit(c)) {
-            isDate = DateTimeKeywords.ofDate(lower(text.substring(from, at))) == null;
+            isDate = DateTimeKeywords.ofDate(Ascii.lower(text.substring(from, at))) == null;
         }
         if (!isDate) {
             return Kind.STRING;
@@ -180,25 +180,5 @@ final class DateTimeTokens {
         } else {
             throw DateTimeParseError.format();
         }
-    }
-
-    private static String lower(String text) {
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (c >= 'A' && c <= 'Z') {
-                return lowered(text);
-            }
-        }
-        return text;
-    }
-
-    private static String lowered(String text) {
-        var letters = text.toCharArray();
-        for (int i = 0; i < letters.length; i++) {
-            if (letters[i] >= 'A' && letters[i] <= 'Z') {
-                letters[i] = (char) (letters[i] + 32);
-            }
-        }
-        return new String(letters);
     }
 }

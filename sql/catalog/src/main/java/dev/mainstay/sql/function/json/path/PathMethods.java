@@ -67,15 +67,7 @@ final class PathMethods {
     private static String type(PathItem item) {
         return switch (item) {
             case PathItem.DateTime(var moment) -> TypeNames.format(Types.get(moment.type()));
-            case PathItem.Value(var json) ->
-                    switch (json) {
-                        case Json.Null _ -> "null";
-                        case Json.Bool _ -> "boolean";
-                        case Json.Numeral _ -> "number";
-                        case Json.Text _ -> "string";
-                        case Json.Array _ -> "array";
-                        case Json.Members _ -> "object";
-                    };
+            case PathItem.Value(var json) -> json.typeName();
         };
     }
 
