@@ -7,6 +7,10 @@ import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.RetainedRanges;
 import dev.mainstay.sql.txn.TransactionManager;
+import dev.mainstay.statemachine.storage.MemoryByteStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -16,9 +20,11 @@ import java.util.Random;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// The decoding of transactions from before format 4, which have no change log.
 class NetChangesTest {
@@ -28,14 +34,12 @@ class NetChangesTest {
             "pg_logical_slot_get_changes('s', null, null, 'include-xids', '0', 'skip-empty-xacts',"
                     + " '1')";
 
-    private final MemoryReplica replica = new MemoryReplica();
+    @TempDir private Path directory;
 
-    /// A transaction of a few hundred rows spills, and commits by intents.
-    private final TransactionManager transactions = replica.newTransactionManager(64 << 10);
-
-    private final MemoryServer server = new MemoryServer(transactions);
     private final TextClient client = new TextClient();
-    private final Session session = server.open(client);
+    private TransactionManager transactions;
+    private MemoryServer server;
+    private Session session;
 
     /// A subscriber's copy of the table t, by id.
     private final Map<String, List<String>> copy = new HashMap<>();
@@ -45,11 +49,31 @@ class NetChangesTest {
 
     @BeforeEach
     void createSlot() {
+        open(new MemoryByteStore());
         run(
                 "create table t (id int primary key, u int unique, w int); create unique index on t"
                         + " (abs(w))");
         new OldData(server).createSlot("s", "test_decoding");
+    }
+
+    /// A transaction of a few hundred rows spills, and commits by intents.
+    private void open(MemoryByteStore bytes) {
+        transactions = new MemoryReplica(bytes).newTransactionManager(64 << 10);
+        server = new MemoryServer(transactions);
+        session = server.open(client);
         run("set logical_decoding_work_mem = '64kB'");
+    }
+
+    /// Goes on with a store whose unread changes have the notes that releases up to 0.5 write for
+    /// TRUNCATE and rewrites. Each store begins as [#createSlot] leaves it.
+    private void openStored(String name) throws IOException {
+        close();
+        try (var image =
+                new GZIPInputStream(
+                        NetChangesTest.class.getResourceAsStream("net-changes/" + name + ".gz"))) {
+            Files.copy(image, directory.resolve("memory.image"));
+        }
+        open(MemoryByteStore.openCheckpoint(directory));
     }
 
     @AfterEach
@@ -69,6 +93,10 @@ class NetChangesTest {
     private List<String> applyAndCompare() {
         var changes = run("select data from " + CHANGES + " where data like 'table%'");
         for (var change : changes) {
+            if (change.startsWith("table public.seen")) {
+                assertThat(change).endsWith("'" + String.join(" ", copiedRows()) + "'");
+                continue;
+            }
             var values =
                     NUMBER.matcher(change)
                             .results()
@@ -90,9 +118,12 @@ class NetChangesTest {
                 assertThat(uniqueValues(row)).as(change).allMatch(taken::add);
             }
         }
-        assertThat(copy.values().stream().map(row -> String.join("|", row)).sorted().toList())
-                .isEqualTo(run("table t").stream().sorted().toList());
+        assertThat(copiedRows()).isEqualTo(run("table t").stream().sorted().toList());
         return changes;
+    }
+
+    private List<String> copiedRows() {
+        return copy.values().stream().map(row -> String.join("|", row)).sorted().toList();
     }
 
     private static List<String> uniqueValues(List<String> row) {
@@ -125,23 +156,16 @@ class NetChangesTest {
                 .containsExactly("DELETE", "UPDATE", "INSERT");
     }
 
+    /// After an INSERT of three rows, three transactions shift a unique column of all rows: between
+    /// a DROP and an ADD of its constraint, around a REINDEX, and between a DROP and an ADD of the
+    /// primary key.
     @Test
-    void uniqueIndexesThatTheTransactionRebuilds_orderItsUpdatesToo() {
-        run("insert into t values (1, 1, null), (2, 2, null), (3, 3, null)");
-        applyAndCompare();
-
-        run(
-                "alter table t drop constraint t_u_key; update t set u = u + 1; alter table t add"
-                        + " unique (u)");
-        assertThat(applyAndCompare()).hasSize(3);
-
-        run("update t set u = -u; reindex table t; update t set u = 1 - u");
-        applyAndCompare();
-
-        run(
-                "alter table t drop constraint t_pkey, replica identity full; update t set id = id"
-                        + " + 1; alter table t add primary key (id), replica identity default");
-        assertThat(applyAndCompare()).hasSize(3);
+    void uniqueIndexesThatTheTransactionRebuilds_orderItsUpdatesToo() throws IOException {
+        openStored("rebuilt");
+        assertThat(applyAndCompare())
+                .hasSize(12)
+                .filteredOn(change -> change.contains("INSERT"))
+                .hasSize(3);
     }
 
     @Test
@@ -176,15 +200,18 @@ class NetChangesTest {
     }
 
     @Test
-    void aTableCannotLeaveAPublication_forAPartOfATransactionsChanges() {
-        run("create table other (a int); create publication p for table t");
-        var leaving = "alter publication p drop table t; %s; alter publication p add table t";
-
-        for (var change : List.of("delete from t", "truncate t")) {
-            assertThat(client.ask(session, leaving.formatted(change))).contains("! 0A000");
+    void whatNetChangesCannotShow_isRefusedUntilTheLogsAreComplete() {
+        run("create publication p for table t");
+        var statements =
+                List.of(
+                        "truncate t",
+                        "alter table t alter u type bigint",
+                        "alter publication p drop table t");
+        for (var statement : statements) {
+            assertThat(client.ask(session, statement)).contains("! 55000");
         }
-        run(leaving.formatted("alter table t alter u type bigint"));
-        run("insert into other values (1); delete from t; alter publication p set table t, other");
+        new ChangeLogSwitch(transactions).runUpkeep();
+        statements.forEach(this::run);
     }
 
     @Test
@@ -219,24 +246,28 @@ class NetChangesTest {
         } else if (choice < 90) {
             return "update t set %1$s = %1$s + 96; update t set %1$s = (%1$s + %2$d) %% 8"
                     .formatted(column, a);
-        } else if (choice < 94) {
-            return "insert into t values (%d, null, null) on conflict (id) do update set u = null"
-                    .formatted(a);
         }
-        return choice < 99
-                ? "alter table t alter u type %s using u + 0".formatted(a < 4 ? "int" : "bigint")
-                : "truncate t";
+        return "insert into t values (%d, null, null) on conflict (id) do update set u = null"
+                .formatted(a);
     }
 
+    /// The store has 150 random transactions, some with TRUNCATE and changes of a column's type.
+    /// After each of them, the table `seen` has got the rows of `t` as text.
     @Test
-    void loadedRows_arriveAsInserts_alsoIfTheirStorageIsGoneSince() {
-        run(
-                "truncate t; insert into t select i, i, i from generate_series(1, 12000) i; alter"
-                        + " table t alter u type bigint; update t set u = -u where id < 3");
-        run("alter table t alter w type bigint");
-        while (transactions.deleteGarbage()) {}
+    void randomTransactionsWithTruncatesAndRewrites_canBeApplied() throws IOException {
+        openStored("random");
+        assertThat(applyAndCompare())
+                .anyMatch(change -> change.contains("TRUNCATE"))
+                .filteredOn(change -> change.startsWith("table public.seen"))
+                .hasSize(150);
+    }
 
-        assertThat(applyAndCompare()).hasSize(1 + 12_000 + 2);
+    /// With tiny thresholds, one transaction has truncated the table, loaded 300 rows, rewritten
+    /// them and updated two. The next has rewritten them again.
+    @Test
+    void loadedRows_arriveAsInserts_alsoIfTheirStorageIsGoneSince() throws IOException {
+        openStored("loaded");
+        assertThat(applyAndCompare()).hasSize(1 + 300 + 2);
     }
 
     @Test
@@ -250,14 +281,11 @@ class NetChangesTest {
         assertThat(applyAndCompare()).hasSize(2).first().asString().contains("TRUNCATE");
     }
 
+    /// The publication has a partitioned table by its root. Two transactions have added a column
+    /// with a volatile default, the second after an INSERT.
     @Test
-    void aRewriteThatAddsAPublishedColumn_leavesTheSlotReadable() {
-        run("create table p (id int primary key, v text) partition by range (id)");
-        run("create table p1 partition of p for values from (0) to (9); insert into p values (1)");
-        run("create publication root for table p with (publish_via_partition_root)");
-        new OldData(server).createSlot("o", "pgoutput");
-        run("alter table p add a float default random()");
-        run("insert into p values (2); alter table p add b float default random()");
+    void aRewriteThatAddsAPublishedColumn_leavesTheSlotReadable() throws IOException {
+        openStored("added-column");
         assertThat(
                         run(
                                 "select chr(get_byte(data, 0)) from"
@@ -278,7 +306,6 @@ class NetChangesTest {
             run(twice.formatted(3));
             client.ask(other, "commit");
         }
-        run("alter table t alter u type bigint");
         changeLogs.runUpkeep();
         run("alter table t alter w type bigint");
         run(twice.formatted(4));
@@ -305,14 +332,12 @@ class NetChangesTest {
                         "parent: INSERT", "child: INSERT", "child: DELETE", "parent: DELETE");
     }
 
+    /// After the LSN in the table `before`, a transaction has truncated the table and loaded it by
+    /// intents, whose fold has a later LSN.
     @Test
-    void messageLsns_liePastEveryEarlierPosition_andDifferFromTheirNeighbours() {
-        // With this index the load commits by intents, and their fold has a later LSN.
-        run("drop index t_abs_idx");
-        run("insert into t values (0, 0, 0)");
-        applyAndCompare();
-        var before = run("select ha.snapshot_lsn()").getFirst();
-        run("truncate t; insert into t select i, i, i from generate_series(1, 2000) i");
+    void messageLsns_liePastEveryEarlierPosition_andDifferFromTheirNeighbours() throws IOException {
+        openStored("truncated");
+        var before = run("table before").getFirst();
 
         assertThat(
                         run(
@@ -329,7 +354,7 @@ class NetChangesTest {
     @Test
     void aSlotWhoseRowsWereDeletedEarly_isLost() {
         run("insert into t values (1, 1, 1)");
-        run("truncate t");
+        run("drop table t");
         new RetainedRanges(transactions).release(Long.MAX_VALUE, 0, 0);
         while (transactions.deleteGarbage()) {}
 

@@ -2,7 +2,8 @@ package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.change.StorageChange;
+import dev.mainstay.sql.change.ChangeLogSwitch;
+import dev.mainstay.sql.change.TableFilter;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.table.scan.OwnRewrites;
 import dev.mainstay.sql.type.Oids;
@@ -53,9 +54,9 @@ public final class TableRebuild {
     }
 
     private Relation rewrite(Relation before, Relation after, Map<Integer, Expr> values) {
+        requireChangeLogs(before, "rewrite");
         ddl.put(after);
         ddl.rewrite().rewrite(ddl.rewriteContext(), before, after, values);
-        record(before, after, StorageChange.Cause.REWRITE, after.storage());
         discard(before);
         return after;
     }
@@ -63,28 +64,22 @@ public final class TableRebuild {
     /// Replaces the table by an empty one.
     public Relation empty(Relation before, RelationDraft draft) {
         var after = renumbered(draft);
-        ddl.put(after);
-        discard(before);
+        replace(before, after);
         return after;
     }
 
-    /// Like [#empty], and tells logical decoding why.
-    ///
-    /// @param statement see [StorageChange]
-    public void truncate(Relation before, StorageChange.Cause cause, int statement) {
-        replace(before, renumbered(new RelationDraft(before)), cause, statement);
-    }
-
-    /// Like [#truncate], with a descriptor from [#renumbered].
-    public void replace(Relation before, Relation after, StorageChange.Cause cause, int statement) {
+    /// Like [#empty], with a descriptor from [#renumbered].
+    public void replace(Relation before, Relation after) {
         ddl.put(after);
-        record(before, after, cause, statement);
         discard(before);
     }
 
-    private void record(Relation before, Relation after, StorageChange.Cause cause, int statement) {
-        StorageChange.record(
-                ddl.context.transaction(), ddl.view(), before, after, cause, statement);
+    /// Throws 55000 if a slot could not decode that the table gets new storage.
+    public void requireChangeLogs(Relation table, String verb) {
+        if (TableFilter.isDecoded(table)) {
+            ChangeLogSwitch.requireComplete(
+                    ddl.context.transaction(), verb + " table \"" + table.name() + "\"");
+        }
     }
 
     public Relation renumbered(RelationDraft draft) {

@@ -8,7 +8,6 @@ import dev.mainstay.sql.catalog.PartitionBound;
 import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.change.ChangeLogSwitch;
-import dev.mainstay.sql.change.StorageChange;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -43,7 +42,7 @@ final class KeptRows {
     /// Returns why subscribers may not have the last rows of a dropped table, or null if they have
     /// them. They do unless something else could be sent under the rows' name and keys.
     @Nullable String whyChanged(DroppedTable dropped) {
-        if (StorageChange.needsNetChanges(context.transaction())) {
+        if (ChangeLogSwitch.isIncomplete(context.transaction())) {
             return "An upgrade is not finished.";
         }
         var later = since(dropped);
@@ -151,7 +150,7 @@ final class KeptRows {
         DroppedTable dropped;
         try (var view = transaction.store().open()) {
             if (ChangeLogSwitch.completeSince(view, transaction.databaseOid()) == Long.MAX_VALUE
-                    && !StorageChange.needsNetChanges(transaction)) {
+                    && !ChangeLogSwitch.isIncomplete(transaction)) {
                 return false;
             }
             dropped = DroppedTable.last(context, view, table);

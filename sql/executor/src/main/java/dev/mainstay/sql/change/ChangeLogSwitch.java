@@ -52,6 +52,32 @@ public final class ChangeLogSwitch {
         return record == null ? Long.MAX_VALUE : VersionRecords.modRevision(record);
     }
 
+    /// Returns whether the transaction's database has a logical slot that cannot rely on change
+    /// logs yet, because of an upgrade.
+    public static boolean isIncomplete(Transaction transaction) {
+        int database = transaction.databaseOid();
+        try (var view = transaction.store().open()) {
+            return completeSince(view, database) == Long.MAX_VALUE
+                    && decodedDatabases(view).contains(database);
+        }
+    }
+
+    /// Throws 55000 while [#isIncomplete]. A slot gets only the net changes of a transaction
+    /// without a log, and those do not tell a TRUNCATE from a rewrite, nor when a table was
+    /// published.
+    ///
+    /// @param action such as "truncate a table"
+    public static void requireComplete(Transaction transaction, String action) {
+        if (isIncomplete(transaction)) {
+            throw SqlErrors.wrongState(
+                            "cannot "
+                                    + action
+                                    + " until the logical replication slots are upgraded")
+                    .withHint(
+                            "Try again in a new transaction. The upgrade waits for the open ones.");
+        }
+    }
+
     /// Switches the logs of a transaction's database on, and keeps them on while `creation` creates
     /// a slot.
     ///
@@ -120,7 +146,7 @@ public final class ChangeLogSwitch {
         incomplete.forEach(this::trySwitchOn);
     }
 
-    static Set<Integer> decodedDatabases(ReadView view) {
+    private static Set<Integer> decodedDatabases(ReadView view) {
         return StoredSlot.all(view).stream()
                 .filter(slot -> slot.definition().plugin() != null && slot.isKept(view))
                 .map(slot -> slot.definition().database())

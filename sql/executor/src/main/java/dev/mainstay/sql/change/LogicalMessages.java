@@ -12,7 +12,7 @@ public final class LogicalMessages {
 
     /// Adds a message to a transaction. Returns an LSN that the transaction's commit will follow.
     public static long add(Transaction transaction, ChangeRecord.Message message) {
-        if (!transaction.changeLog().emit(message) && StorageChange.needsNetChanges(transaction)) {
+        if (!transaction.changeLog().emit(message) && ChangeLogSwitch.isIncomplete(transaction)) {
             throw SqlErrors.serializationFailure(
                     "cannot emit a message in a transaction that began during the upgrade");
         }

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Selects the tables whose changes a reader gets: those that have one of the given names at the
 /// time of a commit, or else all that the user may SELECT. Not thread-safe.
-final class TableFilter {
+public final class TableFilter {
 
     /// A table's name at some point in time.
     record Name(String schema, String table) {
@@ -219,5 +219,10 @@ final class TableFilter {
             return new RolePrivileges.Target(
                     last.catalog(), table.oid(), 0, AclKind.RELATION, owner, last.list());
         }
+    }
+
+    /// Returns whether logical decoding reads a relation's changes, as in PostgreSQL.
+    public static boolean isDecoded(Relation table) {
+        return isFollowed(table) && !table.isUnlogged();
     }
 }

@@ -8,6 +8,7 @@ import dev.mainstay.sql.txn.store.ReplicatedStore.CommitResult;
 import dev.mainstay.sql.txn.store.ReplicatedStore.Effects;
 import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.mvcc.Key;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
@@ -18,6 +19,9 @@ import java.util.concurrent.atomic.AtomicLong;
 /// A successor fails with its predecessor. So only a commit that cannot conflict releases its rows
 /// early.
 final class EarlyLockRelease {
+
+    /// The storage number that begins the keys of the chunks of large values.
+    private static final int CHUNKS = 1;
 
     /// Larger commits are rare, and finding their rows would take time.
     private static final int WRITES_MAX = 256;
@@ -71,7 +75,7 @@ final class EarlyLockRelease {
         var rows = new HashMap<Key, byte[]>();
         for (var write : effects.writes()) {
             var key = write.key();
-            if (AsyncCommits.isRow(key) && !BeforeImages.isChunk(key.bytes())) {
+            if (AsyncCommits.isRow(key) && !isChunk(key.bytes())) {
                 int modes = transaction.locks.modes(key) & LockRequest.WRITE_MODES;
                 if (modes == 1 << RowLockMode.REWRITE.mode() && write instanceof Write.Put put) {
                     rows.put(key, put.value());
@@ -82,5 +86,10 @@ final class EarlyLockRelease {
             }
         }
         return rows;
+    }
+
+    /// Whether a key of a table is that of a chunk of a large value.
+    private static boolean isChunk(byte[] key) {
+        return key.length > Integer.BYTES && ByteBuffer.wrap(key).getInt(1) == CHUNKS;
     }
 }

@@ -44,9 +44,7 @@ public final class RetainedRanges {
     /// @param isRetained false if nobody can read the table's past
     public static void discard(
             Transaction transaction, byte[] from, byte[] to, boolean isRetained) {
-        if (isRetained
-                && (!transaction.privateRanges().contains(from)
-                        || transaction.beforeImages().isDecoded())) {
+        if (isRetained && !transaction.privateRanges().contains(from)) {
             transaction.put(DeadRanges.key(DeadRanges.RETAINED, from), to);
         } else {
             transaction.put(DeadRanges.key(DeadRanges.DEAD, from), to);

@@ -103,11 +103,6 @@ public final class TablesInUse {
         return grants;
     }
 
-    /// Returns whether a statement of this transaction has locked a table in order to write rows.
-    public boolean isLockedForWriting(int relation) {
-        return (locks.modes(request(relation, 0).key()) & 1 << TableLockMode.ROW_EXCLUSIVE) != 0;
-    }
-
     /// Locks a table in a mode of [TableLockMode]. Returns false only with [LockWait#NEVER].
     public boolean lock(int relation, int mode, LockWait wait) {
         var request = request(relation, mode);

@@ -68,7 +68,6 @@ public final class Transaction {
     private volatile boolean isCancelled;
 
     private final RowMoves moves;
-    private final BeforeImages beforeImages = new BeforeImages(this);
 
     private final ChangeLog changeLog = new ChangeLog(this);
     private final Savepoints savepoints;
@@ -361,7 +360,6 @@ public final class Transaction {
 
     private void write(byte[] key, byte @Nullable [] value) {
         checkWritable();
-        beforeImages.save(key);
         written.add(key, value);
         dryRun.noteWrite();
         if (privateRanges.append(key, value, command, snapshots.depth())) {
@@ -403,10 +401,6 @@ public final class Transaction {
     /// Whether the transaction has written or deleted a key.
     boolean hasWritten(byte[] key) {
         return privateRanges.prepareRead(key) && buffer.contains(key);
-    }
-
-    public BeforeImages beforeImages() {
-        return beforeImages;
     }
 
     public ChangeLog changeLog() {

@@ -10,7 +10,7 @@
 ///   [NewerIndexes].
 /// - Writing: [WriteBuffer], [WriteCounts], [RelationCounts], [ReadSet], [Savepoints],
 ///   [DeferredChecks], [RowMoves], [PrivateRanges], [PrivateRange], [DeadRanges], [RetainedRanges],
-///   [ReadRanges], [BufferedEffects], [BeforeImages], [ReusedKeys], [MoveCleanup].
+///   [ReadRanges], [BufferedEffects], [ReusedKeys], [MoveCleanup].
 /// - Which locks a transaction takes: [KeyLocks], [WriterLocks], [TablesInUse], [SlotLock],
 ///   [LoadLocks], [TablesRead].
 /// - Committing: [TransactionCommit], [RangeValidation], [IntentStaging], [IdempotencyKey],

@@ -9,7 +9,7 @@ import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.Publication.Action;
 import dev.mainstay.sql.catalog.PublicationMember;
-import dev.mainstay.sql.change.StorageChange;
+import dev.mainstay.sql.change.ChangeLogSwitch;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.StatementErrors;
@@ -58,6 +58,7 @@ public final class PublicationDdl {
 
     public void alter(AlterPublicationStmt statement) {
         var publication = owned(statement.pubname());
+        ChangeLogSwitch.requireComplete(ddl.context.transaction(), "alter a publication");
         // The rules between members, such as no column list beside a schema, need all of them.
         ddl.locks.lockExclusively(publication);
         var objects = statement.objects();
@@ -78,39 +79,6 @@ public final class PublicationDdl {
             case ADD -> members.add();
             case SET -> members.set();
             case DROP -> members.drop();
-        }
-        checkNoHiddenWrites(publication);
-    }
-
-    /// Throws 0A000 if a changed table returns to a publication that it has left in this
-    /// transaction. PostgreSQL does not publish the changes in between. Without a change log,
-    /// decoding goes by the publications at the commit, and would send them.
-    private void checkNoHiddenWrites(Publication publication) {
-        var transaction = ddl.context.transaction();
-        var original = ddl.editor.original();
-        var changed =
-                ddl.view().relations().stream()
-                        .filter(table ->
-                                publication.covers(ddl.view(), table)
-                                        && !publication.covers(original, table))
-                        .filter(table ->
-                                transaction.tables().isLockedForWriting(table.oid())
-                                        || StorageChange.isTruncated(transaction, table))
-                        .toList();
-        if (changed.isEmpty() || !StorageChange.needsNetChanges(transaction)) {
-            return;
-        }
-        var committed = ddl.editor.newestCommitted();
-        for (var table : changed) {
-            var old = committed.relation(table.oid());
-            if (old != null && publication.covers(committed, old)) {
-                throw SqlErrors.notSupported(
-                                "cannot add table \"%s\" to publication \"%s\" again in a transaction that has changed its rows"
-                                        .formatted(table.name(), publication.name()))
-                        .withHint(
-                                "Commit first. All of the transaction's changes of the table are"
-                                        + " then left out.");
-            }
         }
     }
 

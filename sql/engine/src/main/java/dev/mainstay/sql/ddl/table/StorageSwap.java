@@ -1,7 +1,7 @@
 package dev.mainstay.sql.ddl.table;
 
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.change.StorageChange;
+import dev.mainstay.sql.change.ChangeLogSwitch;
 import dev.mainstay.sql.ddl.DdlContext;
 import dev.mainstay.sql.ddl.DdlRunner;
 import dev.mainstay.sql.ddl.RelationDraft;
@@ -31,22 +31,19 @@ public final class StorageSwap {
     }
 
     /// Stores the prepared descriptor. The caller holds the empty table in EXCLUSIVE mode, so its
-    /// readers go on. Returns false, and changes nothing, if DDL has changed the table meanwhile.
+    /// readers go on. Returns false, and changes nothing, if DDL has changed the table meanwhile,
+    /// or if a slot would take the new storage for a TRUNCATE.
     public static boolean install(Relation table, Relation prepared, DdlContext context) {
         long installed =
                 DdlRunner.run(
                         context,
                         ddl -> {
-                            if (!table.equals(ddl.view().relation(table.oid()))) {
+                            if (!table.equals(ddl.view().relation(table.oid()))
+                                    || ChangeLogSwitch.isIncomplete(context.transaction())) {
                                 return 0;
                             }
                             ddl.lock(table, TableLockMode.EXCLUSIVE);
-                            new TableRebuild(ddl)
-                                    .replace(
-                                            table,
-                                            prepared,
-                                            StorageChange.Cause.EMPTY,
-                                            prepared.storage());
+                            new TableRebuild(ddl).replace(table, prepared);
                             return 1;
                         });
         return installed == 1;

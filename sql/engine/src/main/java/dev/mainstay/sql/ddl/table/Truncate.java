@@ -7,8 +7,8 @@ import dev.mainstay.sql.catalog.Constraint;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.change.StorageChange;
 import dev.mainstay.sql.ddl.DdlStatement;
+import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.ddl.TableRebuild;
 import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlErrors;
@@ -71,26 +71,21 @@ public final class Truncate {
             ddl.checkUnused(table, "TRUNCATE");
         }
         tables.values().forEach(table -> fire(table, true));
-        var cause =
-                new StorageChange.Cause(
-                        StorageChange.Kind.TRUNCATE,
-                        statement.behavior() == DropBehavior.CASCADE,
-                        statement.restartSeqs());
-        // Rewrites use their storage numbers, which are positive.
-        int number = -ddl.context.transaction().currentCommand();
         for (var table : tables.values()) {
             if (!table.isPartitioned()) {
-                new TableRebuild(ddl).truncate(table, cause, number);
+                var rebuild = new TableRebuild(ddl);
+                rebuild.requireChangeLogs(table, "truncate");
+                rebuild.empty(table, new RelationDraft(table));
             }
             if (statement.restartSeqs()) {
                 restart(table);
             }
         }
-        log(cause);
+        log(statement);
         tables.values().forEach(table -> fire(table, false));
     }
 
-    private void log(StorageChange.Cause cause) {
+    private void log(TruncateStmt statement) {
         var log = ddl.context.transaction().changeLog();
         var oids =
                 tables.values().stream()
@@ -102,7 +97,11 @@ public final class Truncate {
                 // No storage has changed, but the undo procedures read only the logs of DDL.
                 ddl.editor.put(Objects.requireNonNull(ddl.view().relation(oids.getFirst())));
             }
-            log.add(new ChangeRecord.Truncate(oids, cause.isCascade(), cause.restartsIdentity()));
+            log.add(
+                    new ChangeRecord.Truncate(
+                            oids,
+                            statement.behavior() == DropBehavior.CASCADE,
+                            statement.restartSeqs()));
         }
     }
 

@@ -28,7 +28,7 @@ final class ChangedKeys implements AutoCloseable {
     enum Space {
         /// The changed rows and unique index entries.
         CHANGES,
-        /// The same for the tables that the transaction has rewritten, from their `BeforeImages`.
+        /// The same for the tables that the transaction has rewritten, from their images.
         IMAGES,
         /// A row's new key by its old key, or nothing if the row was deleted: see `RowMoves`.
         MOVES,

@@ -5,14 +5,12 @@ import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.change.HistoryReader;
-import dev.mainstay.sql.change.StorageChange;
 import dev.mainstay.sql.decode.net.ChangedKeys.Space;
 import dev.mainstay.sql.decode.plugin.DecodedCatalog;
 import dev.mainstay.sql.decode.plugin.DecodedCatalogs;
 import dev.mainstay.sql.decode.plugin.DecodedTable;
 import dev.mainstay.sql.decode.plugin.OutputPlugin;
 import dev.mainstay.sql.decode.plugin.TransactionDecoder;
-import dev.mainstay.sql.txn.BeforeImages;
 import dev.mainstay.sql.txn.DeadRanges;
 import dev.mainstay.sql.txn.RowMoves;
 import dev.mainstay.statemachine.mvcc.ChangeRows.ChangeSet;
@@ -95,7 +93,7 @@ public final class NetChangeDecoder implements TransactionDecoder {
         var key = touched.key().bytes();
         if (key[0] == Keyspace.CATALOG) {
             takeCatalogKey(view, touched);
-        } else if (key[0] == Keyspace.TABLE && ChangedKeys.storage(key) == BeforeImages.STORAGE) {
+        } else if (key[0] == Keyspace.TABLE && ChangedKeys.storage(key) == StorageChange.STORAGE) {
             takeImage(view, touched.key());
         } else if (key[0] == Keyspace.TABLE && isWanted(view, key)) {
             note(Space.CHANGES, key, touched.previous() > 0, touched.isPut());
@@ -142,14 +140,14 @@ public final class NetChangeDecoder implements TransactionDecoder {
     private void takeImage(ReadView view, Key image) {
         var bytes = image.bytes();
         var value = HistoryReader.written(view, image, commit);
-        if (bytes.length == BeforeImages.PREFIX_BYTES) {
+        if (bytes.length == StorageChange.PREFIX_BYTES) {
             int storage = ByteBuffer.wrap(bytes).getInt(1 + Integer.BYTES);
             var change = StorageChange.decode(storage, value);
             if (change.database() == catalogs.database) {
                 storageChanges.put(storage, change);
             }
         } else {
-            var key = Arrays.copyOfRange(bytes, BeforeImages.PREFIX_BYTES, bytes.length);
+            var key = Arrays.copyOfRange(bytes, StorageChange.PREFIX_BYTES, bytes.length);
             note(
                     Space.IMAGES,
                     key,

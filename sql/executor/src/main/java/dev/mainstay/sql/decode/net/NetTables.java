@@ -4,7 +4,7 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.change.StorageChange;
+import dev.mainstay.sql.change.TableFilter;
 import dev.mainstay.sql.decode.plugin.DecodedCatalog;
 import dev.mainstay.sql.decode.plugin.DecodedTable;
 import dev.mainstay.sql.type.Oids;
@@ -37,7 +37,7 @@ final class NetTables {
     private static Owners owners(CatalogView catalog) {
         var oids = new HashMap<Integer, Integer>();
         for (var relation : catalog.relations()) {
-            if (StorageChange.isDecoded(relation)) {
+            if (TableFilter.isDecoded(relation)) {
                 oids.put(relation.storage(), relation.oid());
                 uniqueStorages(relation).forEach(index -> oids.put(index, relation.oid()));
             }

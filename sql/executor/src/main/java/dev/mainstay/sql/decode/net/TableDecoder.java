@@ -11,7 +11,6 @@ import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.table.layout.EntryRecords;
 import dev.mainstay.sql.table.layout.IndexKeys;
 import dev.mainstay.sql.table.layout.TableLayout;
-import dev.mainstay.sql.txn.BeforeImages;
 import dev.mainstay.sql.txn.DeadRanges;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.Key;
@@ -334,7 +333,7 @@ final class TableDecoder {
     }
 
     private byte[] image(ReadView view, byte[] key) {
-        return newValue(view, BeforeImages.key(storage, key));
+        return newValue(view, StorageChange.imageKey(storage, key));
     }
 
     private byte[] newValue(ReadView view, byte[] key) {

@@ -1,9 +1,7 @@
 /// Decodes the transactions from before format 4, which have no change log. Start at
 /// [NetChangeDecoder], which only `LogicalDecoder` uses.
 ///
-/// The package can be deleted when no supported release can leave such transactions to a slot. With
-/// it go the notes that writers leave for it until an upgrade ends: `StorageChange` and
-/// `BeforeImages`.
+/// Unread changes of a slot are stored data, so the package stays while data of format 3 opens.
 @NullMarked
 package dev.mainstay.sql.decode.net;
 
