@@ -98,18 +98,13 @@ public final class Admin {
     }
 
     public CompletionStage<Members> membersAsync() {
-        return calls.start(
+        return calls.ask(
                 RpcMethods.MEMBERS,
                 MembersRequest.getDefaultInstance(),
-                new CallFuture<MembersResponse, Members>() {
-                    @Override
-                    Members convert(MembersResponse answer, NodeConnection from) {
-                        return new Members(
+                answer -> new Members(
                                 Member.of(answer.getMembersList()),
                                 answer.getLeader(),
-                                answer.getClusterId());
-                    }
-                });
+                                answer.getClusterId()));
     }
 
     /// Transfers leadership to the member named `target`, and returns the new leader's name.
@@ -131,16 +126,11 @@ public final class Admin {
                         .setTarget(target)
                         .setTimeoutMillis(calls.timeout().toMillis())
                         .build();
-        return calls.start(
+        return calls.ask(
                 RpcMethods.TRANSFER,
                 request,
                 calls.deadline() + GRACE_NANOS,
-                new CallFuture<TransferResponse, String>() {
-                    @Override
-                    String convert(TransferResponse answer, NodeConnection from) {
-                        return answer.getLeader();
-                    }
-                });
+                answer -> answer.getLeader());
     }
 
     /// Waits until the node has applied log index `atLeast`, and returns the digest of its state.
@@ -160,19 +150,14 @@ public final class Admin {
     public CompletionStage<Digest> digestAsync(long atLeast, boolean recompute) {
         var request =
                 DigestRequest.newBuilder().setAtLeast(atLeast).setRecompute(recompute).build();
-        return calls.start(
+        return calls.ask(
                 RpcMethods.DIGEST,
                 request,
-                new CallFuture<DigestResponse, Digest>() {
-                    @Override
-                    Digest convert(DigestResponse answer, NodeConnection from) {
-                        return new Digest(
+                answer -> new Digest(
                                 answer.getIndex(),
                                 answer.getRevision(),
                                 answer.getState(),
-                                answer.getVerdicts());
-                    }
-                });
+                                answer.getVerdicts()));
     }
 
     /// Removes a member, and returns the remaining members. To add a member, start its node with
@@ -190,15 +175,10 @@ public final class Admin {
             throw new IllegalArgumentException("no name");
         }
         var request = ChangeMembersRequest.newBuilder().setRemove(name);
-        return calls.start(
+        return calls.ask(
                 RpcMethods.CHANGE_MEMBERS,
                 request.build(),
-                new CallFuture<ChangeMembersResponse, List<Member>>() {
-                    @Override
-                    List<Member> convert(ChangeMembersResponse answer, NodeConnection from) {
-                        return Member.of(answer.getMembersList());
-                    }
-                });
+                answer -> Member.of(answer.getMembersList()));
     }
 
     public NodeStatus status() throws InterruptedException {
@@ -206,13 +186,10 @@ public final class Admin {
     }
 
     public CompletionStage<NodeStatus> statusAsync() {
-        return calls.start(
+        return calls.ask(
                 RpcMethods.STATUS,
                 StatusRequest.getDefaultInstance(),
-                new CallFuture<StatusResponse, NodeStatus>() {
-                    @Override
-                    NodeStatus convert(StatusResponse answer, NodeConnection from) {
-                        return new NodeStatus(
+                answer -> new NodeStatus(
                                 answer.getVersion(),
                                 answer.getHeader().getMemberId(),
                                 answer.getLeader(),
@@ -222,9 +199,7 @@ public final class Admin {
                                 answer.getHeader().getRevision(),
                                 answer.getDbSize(),
                                 answer.getDbSizeInUse(),
-                                answer.getErrorsList());
-                    }
-                });
+                                answer.getErrorsList()));
     }
 
     /// Returns etcd's hash of all keys at `revision`, or at the newest revision for 0. All members
@@ -234,18 +209,13 @@ public final class Admin {
     }
 
     public CompletionStage<KvHash> hashKvAsync(long revision) {
-        return calls.start(
+        return calls.ask(
                 RpcMethods.HASH_KV,
                 HashKVRequest.newBuilder().setRevision(revision).build(),
-                new CallFuture<HashKVResponse, KvHash>() {
-                    @Override
-                    KvHash convert(HashKVResponse answer, NodeConnection from) {
-                        return new KvHash(
+                answer -> new KvHash(
                                 answer.getHash(),
                                 answer.getCompactRevision(),
-                                answer.getHashRevision());
-                    }
-                });
+                                answer.getHashRevision()));
     }
 
     /// Discards the history before `revision`, which can then no longer be read or watched.
@@ -258,25 +228,6 @@ public final class Admin {
 
     /// The asynchronous form of [#compact]. The stage yields the newest revision.
     public CompletionStage<Long> compactAsync(long revision) {
-        return calls.start(
-                RpcMethods.COMPACT,
-                CompactionRequest.newBuilder().setRevision(revision).build(),
-                new CallFuture<CompactionResponse, Long>() {
-                    @Override
-                    Long convert(CompactionResponse answer, NodeConnection from) {
-                        return answer.getHeader().getRevision();
-                    }
-
-                    @Override
-                    public void failed(CallFailure fault) {
-                        var failure = Exceptions.of(fault);
-                        // An earlier attempt compacted, and its response was lost.
-                        if (failure instanceof CompactedException && fault.maybeExecuted()) {
-                            deliver(calls.cluster().revisions().newest());
-                        } else {
-                            reject(failure);
-                        }
-                    }
-                });
+        return calls.startOnce(RpcMethods.COMPACT, CompactionRequest.newBuilder().setRevision(revision).build(), CompactedException.class, answer -> answer.getHeader().getRevision());
     }
 }

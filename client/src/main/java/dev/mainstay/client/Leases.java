@@ -104,21 +104,16 @@ public final class Leases {
 
     public CompletionStage<LeaseTimes> timeToLiveAsync(long id, boolean withKeys) {
         var request = LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(withKeys).build();
-        return calls.start(
+        return calls.ask(
                 RpcMethods.TIME_TO_LIVE,
                 request,
-                new CallFuture<LeaseTimeToLiveResponse, LeaseTimes>() {
-                    @Override
-                    LeaseTimes convert(LeaseTimeToLiveResponse answer, NodeConnection from) {
-                        if (answer.getTTL() < 0) {
+                answer -> {if (answer.getTTL() < 0) {
                             throw new LeaseNotFoundException("no lease " + id, null);
                         }
                         return new LeaseTimes(
                                 Duration.ofSeconds(answer.getGrantedTTL()),
                                 Duration.ofSeconds(answer.getTTL()),
-                                answer.getKeysList().stream().map(Bytes::of).toList());
-                    }
-                });
+                                answer.getKeysList().stream().map(Bytes::of).toList());});
     }
 
     /// Returns the ids of all leases.
@@ -127,15 +122,10 @@ public final class Leases {
     }
 
     public CompletionStage<List<Long>> listAsync() {
-        return calls.start(
+        return calls.ask(
                 RpcMethods.LEASES,
                 LeaseLeasesRequest.getDefaultInstance(),
-                new CallFuture<LeaseLeasesResponse, List<Long>>() {
-                    @Override
-                    List<Long> convert(LeaseLeasesResponse answer, NodeConnection from) {
-                        return answer.getLeasesList().stream().map(LeaseStatus::getID).toList();
-                    }
-                });
+                answer -> answer.getLeasesList().stream().map(LeaseStatus::getID).toList());
     }
 
     /// Ends a lease and deletes its keys.
@@ -154,26 +144,6 @@ public final class Leases {
     static CompletionStage<Long> revoke(CallContext calls, long id) {
         // The keys can be gone before the response arrives.
         calls.cluster().leases().getOrDefault(id, () -> {}).run();
-        return calls.start(
-                RpcMethods.REVOKE,
-                LeaseRevokeRequest.newBuilder().setID(id).build(),
-                new CallFuture<LeaseRevokeResponse, Long>() {
-                    @Override
-                    Long convert(LeaseRevokeResponse answer, NodeConnection from) {
-                        calls.observeRevision(answer.getHeader().getRevision());
-                        return answer.getHeader().getRevision();
-                    }
-
-                    @Override
-                    public void failed(CallFailure fault) {
-                        var failure = Exceptions.of(fault);
-                        // An earlier attempt revoked the lease, and its response was lost.
-                        if (failure instanceof LeaseNotFoundException && fault.maybeExecuted()) {
-                            deliver(calls.cluster().revisions().newest());
-                        } else {
-                            reject(failure);
-                        }
-                    }
-                });
+        return calls.startOnce(RpcMethods.REVOKE, LeaseRevokeRequest.newBuilder().setID(id).build(), LeaseNotFoundException.class, answer -> { calls.observeRevision(answer.getHeader().getRevision()); return answer.getHeader().getRevision(); });
     }
 }

@@ -97,13 +97,10 @@ final class StoreCalls implements KeyValueStore {
 
     CompletionStage<Outcome> outcomeAsync(TransactionId id) {
         var request = OutcomeRequest.newBuilder().setId(id.wire()).setSince(id.since()).build();
-        return calls.start(
+        return calls.ask(
                 RpcMethods.OUTCOME,
                 request,
-                new CallFuture<OutcomeResponse, Outcome>() {
-                    @Override
-                    Outcome convert(OutcomeResponse answer, NodeConnection from) {
-                        var state =
+                answer -> {var state =
                                 switch (answer.getState()) {
                                     case COMMITTED -> Outcome.State.COMMITTED;
                                     case ABORTED -> Outcome.State.ABORTED;
@@ -113,9 +110,7 @@ final class StoreCalls implements KeyValueStore {
                                                     "an outcome that is not known here");
                                 };
                         return new Outcome(
-                                state, state == Outcome.State.COMMITTED ? answer.getRevision() : 0);
-                    }
-                });
+                                state, state == Outcome.State.COMMITTED ? answer.getRevision() : 0);});
     }
 
     private static TxnRequest only(Operation operation) {
