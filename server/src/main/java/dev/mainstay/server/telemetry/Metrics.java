@@ -37,7 +37,7 @@ import java.util.regex.Pattern;
 /// The node's metrics, in Prometheus' text form.
 ///
 /// Any thread may record and scrape.
-public final class Metrics implements Gauges {
+public final class Metrics {
 
     private static final String PREFIX = "mainstay.";
 
@@ -171,8 +171,9 @@ public final class Metrics implements Gauges {
                                 .distributionStatisticBufferLength(1));
     }
 
-    @Override
-    public void add(String prefix, Supplier<? extends Map<String, ? extends Number>> figures) {
+    /// Exports every value of the map as `mainstay_<prefix>_<name>`. The supplier runs once per
+/// scrape, on the scraping thread, and must not block.
+public void add(String prefix, Supplier<? extends Map<String, ? extends Number>> figures) {
         sources.add(new Source(prefix, figures));
     }
 

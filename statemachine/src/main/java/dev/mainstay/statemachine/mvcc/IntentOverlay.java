@@ -145,10 +145,6 @@ public final class IntentOverlay implements ByteReader {
                 : stored.peekKeys(family, span, bytesMax);
     }
 
-    @Override
-    public void readAhead(ColumnFamily family, Span span) {
-        stored.readAhead(family, span);
-    }
 
     private boolean isAffected(ColumnFamily family, byte[] from, byte @Nullable [] to) {
         return family == ColumnFamily.CURRENT

@@ -48,10 +48,6 @@ final class RocksSnapshot implements ByteSnapshot {
         return reader.peekKeys(family, span, bytesMax);
     }
 
-    @Override
-    public void readAhead(ColumnFamily family, Span span) {
-        reader.readAhead(family, span);
-    }
 
     @Override
     public long count(ColumnFamily family, byte[] from, byte @Nullable [] to) {

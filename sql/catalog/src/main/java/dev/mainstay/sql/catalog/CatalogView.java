@@ -301,20 +301,14 @@ public interface CatalogView {
 
     /// Returns the revision that this catalog describes if it is a [PastCatalog], else 0. The rows
     /// of its tables must be read as of that revision.
-    default long pastRevision() {
-        return 0;
-    }
+    long pastRevision();
 
     /// Returns the catalog as of the transaction's snapshot, which the tables of `pg_catalog` show.
-    default CatalogView ofSnapshot() {
-        return this;
-    }
+    CatalogView ofSnapshot();
 
     /// Returns the catalog whose descriptors describe the newest rows. Its indexes and constraints
     /// may be newer than the snapshot: see [NewestCatalog].
-    default CatalogView ofWriters() {
-        return this;
-    }
+    CatalogView ofWriters();
 
     /// Returns true if the search path finds this relation or index by its unqualified name.
     default boolean isVisible(int namespace, String name) {

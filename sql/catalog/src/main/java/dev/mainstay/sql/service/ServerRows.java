@@ -21,7 +21,5 @@ public interface ServerRows {
 
     /// Describes the background jobs of these members that keep failing or are stuck, and the
     /// problems that their jobs have found.
-    default List<String> jobProblems(List<String> members) {
-        return List.of();
-    }
+    List<String> jobProblems(List<String> members);
 }

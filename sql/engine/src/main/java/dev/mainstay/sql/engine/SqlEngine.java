@@ -97,7 +97,7 @@ import dev.mainstay.sql.table.StoredSizes;
 import dev.mainstay.sql.table.StoredTables;
 import dev.mainstay.sql.table.modify.EarlyEvaluation;
 import dev.mainstay.sql.table.rewrite.SortedLoad;
-import dev.mainstay.sql.table.rewrite.StoredRewrite;
+import dev.mainstay.sql.table.rewrite.TableRewrite;
 import dev.mainstay.sql.table.scan.RowChangeTexts;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.type.TypeNames;
@@ -511,8 +511,8 @@ public final class SqlEngine implements Engine {
         }
     }
 
-    private StoredRewrite rewrite(StatementContext work) {
-        return new StoredRewrite(tables, (query, execution) -> run(query, execution, work));
+    private TableRewrite rewrite(StatementContext work) {
+        return new TableRewrite(tables, (query, execution) -> run(query, execution, work));
     }
 
     private DdlContext ddl(StatementContext work) {

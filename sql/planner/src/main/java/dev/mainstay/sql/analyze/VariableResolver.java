@@ -23,9 +23,7 @@ public interface VariableResolver {
     @Nullable NamedTypes fields(int number);
 
     /// Returns a variable's collation, or 0 for that of its type.
-    default int collation(int number) {
-        return 0;
-    }
+    int collation(int number);
 
     /// Returns how to resolve a name that is both a variable and a column.
     VariableConflict conflict();

@@ -285,7 +285,7 @@ final class PathBuilder {
         var outside = resolver(RowLayout.EMPTY, null);
         var pins = new ArrayList<Plan.Pin>();
         for (var clause : conditions) {
-            var pin = SystemScanKeys.pin(table, relation, clause);
+            var pin = SystemScanKeys.pin(table, clause);
             if (pin != null) {
                 pins.add(new Plan.Pin(pin.attribute(), outside.apply(pin.value())));
             }

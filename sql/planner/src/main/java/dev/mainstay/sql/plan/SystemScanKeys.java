@@ -14,7 +14,7 @@ final class SystemScanKeys {
 
     /// Returns the column and its value, or null unless the condition is an equality with a value
     /// that is known before the scan.
-    static Plan.@Nullable Pin pin(BaseTable table, Relation relation, Clause clause) {
+    static Plan.@Nullable Pin pin(BaseTable table, Clause clause) {
         if (!(clause.expression instanceof Expr.OperatorCall call)
                 || call.kind() != OperatorForm.PLAIN
                 || call.arguments().size() != 2) {

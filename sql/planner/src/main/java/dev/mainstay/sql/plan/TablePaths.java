@@ -250,7 +250,7 @@ final class TablePaths {
             var given = usableClauses(table, joinClauses, requiredOuter);
             long used = 0;
             for (var clause : given) {
-                var pin = SystemScanKeys.pin(table, relation, clause);
+                var pin = SystemScanKeys.pin(table, clause);
                 if (pin != null && SystemTableEstimates.isPinnable(relation, pin.attribute())) {
                     used |= clause.referenced & ~table.bit;
                 }
@@ -267,7 +267,7 @@ final class TablePaths {
         all.addAll(given);
         double part = 1;
         for (var clause : all) {
-            var pin = SystemScanKeys.pin(table, relation, clause);
+            var pin = SystemScanKeys.pin(table, clause);
             if (pin != null && SystemTableEstimates.isPinnable(relation, pin.attribute())) {
                 part = Math.min(part, selectivity.of(clause.expression));
             }

@@ -84,8 +84,6 @@ public final class Oids {
     public static final int ANYENUM = 3500;
     public static final int TSVECTOR = 3614;
     public static final int TSQUERY = 3615;
-    public static final int TSVECTOR_ARRAY = 3643;
-    public static final int TSQUERY_ARRAY = 3645;
     public static final int REGCONFIG = 3734;
     public static final int REGDICTIONARY = 3769;
     public static final int REGDICTIONARY_ARRAY = 3770;

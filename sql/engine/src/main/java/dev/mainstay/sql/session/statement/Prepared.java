@@ -24,9 +24,7 @@ public interface Prepared {
     boolean returnsRows();
 
     /// Returns the tables whose row keys a cursor's rows have behind the result columns.
-    default List<Integer> keyedTables() {
-        return List.of();
-    }
+    List<Integer> keyedTables();
 
     /// Whether the statement reads the relation and writes nothing, so that it runs only as its
     /// rows are fetched.
@@ -56,23 +54,15 @@ public interface Prepared {
     boolean isValidIn(CatalogView catalog);
 
     /// Whether the plan has the row level security policies that apply to the current role.
-    default boolean suitsRole(Env env) {
-        return true;
-    }
+    boolean suitsRole(Env env);
 
     /// Whether later statements with the same text may run this plan; see
     /// `CatalogReads.noteUnrepeatable`.
-    default boolean isReusable() {
-        return true;
-    }
+    boolean isReusable();
 
     /// Whether each run is planned again for its parameter values.
-    default boolean usesCustomPlans(SessionSettings settings) {
-        return false;
-    }
+    boolean usesCustomPlans(SessionSettings settings);
 
     /// Whether the tables may have grown so much since planning that another plan is better.
-    default boolean isOutdated(TableActivity tables) {
-        return false;
-    }
+    boolean isOutdated(TableActivity tables);
 }

@@ -22,7 +22,7 @@ public final class SortedLoad {
     /// @param rows indexed by attribute number − 1
     public static long run(
             StoredTables tables,
-            StoredRewrite rewrite,
+            TableRewrite rewrite,
             Relation table,
             Rows rows,
             Execution execution) {

@@ -1,5 +1,4 @@
-/// Scans, checks and rewrites whole tables, for DDL and large loads. Start at [TableRewrite], which
-/// [StoredRewrite] implements.
+/// Scans, checks and rewrites whole tables, for DDL and large loads. Start at [TableRewrite].
 ///
 /// - Rows: [DdlScan], [RowRekeying], [StorageCopy], [SortedLoad], [StorageTransfer].
 /// - Indexes and constraints: [IndexBuild], [IndexValidation], [ForeignKeyValidation].

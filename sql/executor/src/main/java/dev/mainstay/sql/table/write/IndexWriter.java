@@ -15,8 +15,6 @@ interface IndexWriter {
     void delete(byte[] key, @Nullable Object[] row);
 
     /// Does for this index what [TableWriter#findConflict] does.
-    default byte @Nullable [] findConflict(
-            @Nullable Object[] row, List<Integer> arbiters, @Nullable RowLockMode lock) {
-        return null;
-    }
+    byte @Nullable [] findConflict(
+            @Nullable Object[] row, List<Integer> arbiters, @Nullable RowLockMode lock);
 }
