@@ -12,7 +12,10 @@ public final class NameList {
     private NameList() {}
 
     /// Returns the names, or null if the list's syntax is invalid.
-    public static @Nullable List<String> parse(String text) {
+    public static @Nullable List<String> parse(String text) { return parse(text, ','); }
+
+/// Like [#parse(String)], with another character between the names.
+public static @Nullable List<String> parse(String text, char separator) {
         var names = new CheckedList<String>();
         int i = skipBlanks(text, 0);
         if (i == text.length()) {
@@ -29,7 +32,7 @@ public final class NameList {
                 names.add(name.toString());
             } else {
                 end = i;
-                while (end < text.length() && text.charAt(end) != ',' && !isBlank(text, end)) {
+                while (end < text.length() && text.charAt(end) != separator && !isBlank(text, end)) {
                     end++;
                 }
                 if (end == i) {
@@ -41,7 +44,7 @@ public final class NameList {
             if (i == text.length()) {
                 return names;
             }
-            if (text.charAt(i) != ',') {
+            if (text.charAt(i) != separator) {
                 return null;
             }
             i = skipBlanks(text, i + 1);

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Inserts the rows of COPY FROM into a table, with everything that INSERT does: defaults,
 /// generated columns, domains and constraints.
-final class BulkLoad implements Rows {
+final class BulkLoad implements Rows.Once {
 
     private static final Plan.Cost COST = new Plan.Cost(0, 0, 0, 0);
 
@@ -285,10 +285,6 @@ final class BulkLoad implements Rows {
         return null;
     }
 
-    @Override
-    public void rewind() {
-        throw new UnsupportedOperationException();
-    }
 
     @Override
     public void close() {

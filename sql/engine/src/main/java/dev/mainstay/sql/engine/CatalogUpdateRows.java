@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// Runs an UPDATE of a system catalog, whose plan is like that of a view with a trigger. It reads
 /// all rows first, and then has [CatalogUpdate] change the descriptors. It returns an empty row for
 /// each row, so that the caller can count them.
-final class CatalogUpdateRows implements Rows {
+final class CatalogUpdateRows implements Rows.Once {
     private long left;
 
     CatalogUpdateRows(
@@ -59,10 +59,6 @@ final class CatalogUpdateRows implements Rows {
         return left-- > 0 ? Evaluator.NO_ROW : null;
     }
 
-    @Override
-    public void rewind() {
-        throw new IllegalStateException("rows are written once");
-    }
 
     @Override
     public void close() {}

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The role, the settings and the definitions of functions are those of the moment: see
 /// [QueryCatalog].
-public final class OpenQuery implements Rows {
+public final class OpenQuery implements Rows.Once {
 
     private final SessionContext context;
     private final Prepared plan;
@@ -92,10 +92,6 @@ public final class OpenQuery implements Rows {
         rows.expect(count);
     }
 
-    @Override
-    public void rewind() {
-        throw new IllegalStateException("rows are read once");
-    }
 
     @Override
     public void close() {

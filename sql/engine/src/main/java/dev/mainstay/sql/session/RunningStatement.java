@@ -51,7 +51,7 @@ public record RunningStatement(
     }
 
     /// Rows that are already computed.
-    private record Listed(Iterator<@Nullable Object[]> rows) implements Rows {
+    private record Listed(Iterator<@Nullable Object[]> rows) implements Rows.Once {
 
         static final Rows NONE = new Listed(List.<@Nullable Object[]>of().iterator());
 
@@ -60,10 +60,6 @@ public record RunningStatement(
             return rows.hasNext() ? rows.next() : null;
         }
 
-        @Override
-        public void rewind() {
-            throw new UnsupportedOperationException();
-        }
 
         @Override
         public void close() {}

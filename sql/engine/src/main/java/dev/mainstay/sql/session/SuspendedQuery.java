@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// Rows are fetched in batches, which have the sizes of PostgreSQL's `exec_for_query`. A loop that
 /// exits early shows these sizes by the rows that it has locked, and by the side effects and errors
 /// of its query.
-public final class SuspendedQuery implements Rows {
+public final class SuspendedQuery implements Rows.Once {
 
     private static final int FIRST_BATCH = 10;
     private static final int BATCH = 50;
@@ -76,10 +76,6 @@ public final class SuspendedQuery implements Rows {
         }
     }
 
-    @Override
-    public void rewind() {
-        throw new IllegalStateException("rows are read once");
-    }
 
     @Override
     public void close() {

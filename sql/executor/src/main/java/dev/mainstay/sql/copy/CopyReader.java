@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Parses the data of COPY FROM into rows of typed values. [#explain] adds the line and column to
 /// an error.
-public final class CopyReader implements Rows {
+public final class CopyReader implements Rows.Once {
 
     /// Longer values are truncated in error messages.
     private static final int SHOWN_MAX = 100;
@@ -264,10 +264,6 @@ public final class CopyReader implements Rows {
         return text.length() <= SHOWN_MAX ? text : text.substring(0, SHOWN_MAX) + "...";
     }
 
-    @Override
-    public void rewind() {
-        throw new UnsupportedOperationException();
-    }
 
     @Override
     public void close() {}

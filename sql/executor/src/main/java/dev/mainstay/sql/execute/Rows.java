@@ -34,4 +34,8 @@ public interface Rows extends AutoCloseable {
     /// Frees memory and files. May be called twice, and never fails.
     @Override
     void close();
+
+/// Rows that nobody reads twice, such as those whose reading changes a table.
+interface Once extends Rows {
+@Override default void rewind() { throw new IllegalStateException("the rows can be read only once"); } }
 }

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.analyze;
 
+import dev.mainstay.sql.setting.NameList;
 import dev.mainstay.sql.ast.TypeName;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.TextSearchObject;
@@ -241,60 +242,10 @@ final class ObjectNameReader {
         return new SqlException(SqlState.INVALID_NAME, "invalid name syntax");
     }
 
-    /// Splits a dotted name, and folds unquoted parts to lower case.
-    private static List<String> parts(String text) {
-        var parts = new ArrayList<String>();
-        int at = 0;
-        while (true) {
-            at = skipBlanks(text, at);
-            var part = new StringBuilder();
-            if (at < text.length() && text.charAt(at) == '"') {
-                at = quoted(text, at + 1, part);
-            } else {
-                int start = at;
-                while (at < text.length() && !isEnd(text.charAt(at))) {
-                    at++;
-                }
-                part.append(text.substring(start, at).toLowerCase(Locale.ROOT));
-            }
-            if (part.isEmpty()) {
-                throw invalidName();
-            }
-            parts.add(part.toString());
-            at = skipBlanks(text, at);
-            if (at == text.length()) {
-                return parts;
-            }
-            if (text.charAt(at++) != '.') {
-                throw invalidName();
-            }
-        }
-    }
+/// Splits a dotted name, and folds unquoted parts to lower case.
+private static List<String> parts(String text) { var parts = NameList.parse(text, '.');
+if (parts == null || parts.isEmpty() || parts.contains("")) { throw invalidName(); } return parts; }
 
-    private static boolean isEnd(char c) {
-        return c == '.' || Character.isWhitespace(c);
-    }
 
-    private static int skipBlanks(String text, int from) {
-        int at = from;
-        while (at < text.length() && Character.isWhitespace(text.charAt(at))) {
-            at++;
-        }
-        return at;
-    }
 
-    private static int quoted(String text, int from, StringBuilder part) {
-        int at = from;
-        while (at < text.length()) {
-            char c = text.charAt(at++);
-            if (c == '"') {
-                if (at == text.length() || text.charAt(at) != '"') {
-                    return at;
-                }
-                at++;
-            }
-            part.append(c);
-        }
-        throw invalidName();
-    }
 }

@@ -2,9 +2,9 @@ package dev.mainstay.sql.type;
 
 /// The codec of a domain, which delegates to the base type with the base's typmod. The domain's
 /// constraints are expressions, so the session checks them.
-public record DomainCodec(int oid, PgType baseType, int baseTypmod) implements Codec {
+public record DomainCodec(int oid, PgType baseType, int baseTypmod) implements ForwardingCodec {
 
-    public Codec base() {
+    @Override public Codec base() {
         return baseType.codec();
     }
 
@@ -15,10 +15,6 @@ public record DomainCodec(int oid, PgType baseType, int baseTypmod) implements C
         return value;
     }
 
-    @Override
-    public String format(Object value, Formats formats) {
-        return base().format(value, formats);
-    }
 
     @Override
     public Object decode(byte[] binary, int typmod) {
@@ -30,35 +26,11 @@ public record DomainCodec(int oid, PgType baseType, int baseTypmod) implements C
         return base().decode(binary, baseTypmod, formats);
     }
 
-    @Override
-    public byte[] encode(Object value) {
-        return base().encode(value);
-    }
 
-    @Override
-    public byte[] encode(Object value, Formats formats) {
-        return base().encode(value, formats);
-    }
 
-    @Override
-    public byte[] store(Object value) {
-        return base().store(value);
-    }
 
-    @Override
-    public byte[] storeSearchable(Object value) {
-        return base().storeSearchable(value);
-    }
 
-    @Override
-    public Object load(byte[] row, int from, int to) {
-        return base().load(row, from, to);
-    }
 
-    @Override
-    public Object load(byte[] stored) {
-        return base().load(stored);
-    }
 
     @Override
     public int compare(Object a, Object b) {

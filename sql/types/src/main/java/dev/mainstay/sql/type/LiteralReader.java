@@ -3,7 +3,7 @@ package dev.mainstay.sql.type;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 
-/// Reads the parts of a row or range literal, which are quoted in the same way.
+/// Reads and writes the parts of a row or range literal, which are quoted in the same way.
 abstract class LiteralReader {
 
     final String text;
@@ -49,4 +49,26 @@ abstract class LiteralReader {
         return SqlErrors.invalidText("malformed " + kind + " literal: \"" + text + "\"")
                 .withDetail(detail);
     }
+
+    /// Appends a part, quoted if it is empty, or has white space or one of the `special` characters.
+    static void append(StringBuilder text, String part, String special) {
+        ValueLimit.check((long) text.length() + part.length());
+        if (!needsQuotes(part, special)) {
+            text.append(part);
+            return;
+        }
+        text.append('"');
+        for (int i = 0; i < part.length(); i++) {
+            char c = part.charAt(i);
+            if (c == '"' || c == '\\') {
+                ValueLimit.check(text.length());
+                text.append(c);
+            }
+            text.append(c);
+        }
+        text.append('"');
+    }
+
+private static boolean needsQuotes(String part, String special) { for (int i = 0; i < part.length(); i++) { char c = part.charAt(i);
+if (c == '"' || c == '\\' || special.indexOf(c) >= 0 || Ascii.isSpace(c)) { return true; } } return part.isEmpty(); }
 }

@@ -72,16 +72,4 @@ final class RangeLiteral extends LiteralReader {
         return isUpperInclusive;
     }
 
-    /// Appends a bound, quoted if necessary.
-    static void append(StringBuilder text, String bound) {
-        boolean needsQuotes = bound.isEmpty();
-        for (int i = 0; i < bound.length(); i++) {
-            char c = bound.charAt(i);
-            needsQuotes |= "\"\\()[],".indexOf(c) >= 0 || Ascii.isSpace(c);
-        }
-        text.append(
-                needsQuotes
-                        ? "\"" + bound.replace("\\", "\\\\").replace("\"", "\"\"") + "\""
-                        : bound);
-    }
 }

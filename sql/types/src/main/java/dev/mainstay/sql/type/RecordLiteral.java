@@ -37,32 +37,5 @@ final class RecordLiteral extends LiteralReader {
         }
     }
 
-    /// Appends a field, quoted if necessary.
-    static void append(StringBuilder text, String field) {
-        ValueLimit.check((long) text.length() + field.length());
-        if (!needsQuotes(field)) {
-            text.append(field);
-            return;
-        }
-        text.append('"');
-        for (int i = 0; i < field.length(); i++) {
-            char c = field.charAt(i);
-            if (c == '"' || c == '\\') {
-                ValueLimit.check(text.length());
-                text.append(c);
-            }
-            text.append(c);
-        }
-        text.append('"');
-    }
 
-    private static boolean needsQuotes(String field) {
-        for (int i = 0; i < field.length(); i++) {
-            char c = field.charAt(i);
-            if (c == '"' || c == '\\' || c == '(' || c == ')' || c == ',' || Ascii.isSpace(c)) {
-                return true;
-            }
-        }
-        return field.isEmpty();
-    }
 }

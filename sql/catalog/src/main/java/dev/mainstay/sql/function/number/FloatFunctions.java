@@ -34,8 +34,8 @@ public final class FloatFunctions {
     private static void registerReal(Builtins builtins) {
         builtins.two("float4pl", (_, a, b) -> sum(float4(a), float4(b)))
                 .two("float4mi", (_, a, b) -> sum(float4(a), -float4(b)))
-                .two("float4mul", (_, a, b) -> product(float4(a), float4(b)))
-                .two("float4div", (_, a, b) -> quotient(float4(a), float4(b)));
+                .two("float4mul", (_, a, b) -> NumberCasts.real(multiply(float4(a), float4(b))))
+                .two("float4div", (_, a, b) -> NumberCasts.real(divide(float4(a), float4(b))));
     }
 
     private static float sum(float a, float b) {
@@ -46,30 +46,7 @@ public final class FloatFunctions {
         return sum;
     }
 
-    private static float product(float a, float b) {
-        float product = a * b;
-        if (Float.isInfinite(product) && !Float.isInfinite(a) && !Float.isInfinite(b)) {
-            throw NumberErrors.overflow();
-        }
-        if (product == 0 && a != 0 && b != 0) {
-            throw NumberErrors.underflow();
-        }
-        return product;
-    }
 
-    private static float quotient(float a, float b) {
-        if (b == 0 && !Float.isNaN(a)) {
-            throw ValueErrors.divisionByZero();
-        }
-        float quotient = a / b;
-        if (Float.isInfinite(quotient) && !Float.isInfinite(a)) {
-            throw NumberErrors.overflow();
-        }
-        if (quotient == 0 && a != 0 && !Float.isInfinite(b)) {
-            throw NumberErrors.underflow();
-        }
-        return quotient;
-    }
 
     public static double add(double a, double b) {
         double sum = a + b;

@@ -74,7 +74,7 @@ public final class NumberCasts {
         builtins.one("ftod", (_, a) -> (double) float4(a)).one("dtof", (_, a) -> real(float8(a)));
     }
 
-    private static float real(double value) {
+    static float real(double value) {
         float result = (float) value;
         if (Float.isInfinite(result) && !Double.isInfinite(value)) {
             throw NumberErrors.overflow();

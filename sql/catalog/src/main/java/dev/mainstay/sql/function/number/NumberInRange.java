@@ -1,6 +1,7 @@
 package dev.mainstay.sql.function.number;
 
 import static dev.mainstay.sql.function.StrictArguments.bool;
+import dev.mainstay.sql.function.InRangeComparison;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -27,35 +28,13 @@ final class NumberInRange {
                         "int4_int8",
                         "int8_int8",
                         "numeric_numeric")) {
-            builtins.many("in_range_" + types, (_, a) -> isExactWithin(a));
+            builtins.many("in_range_" + types, (_, a) -> holds(InRangeComparison.decimal(bool(a[3])).compare(exact(a[0]), exact(a[1]), exact(a[2])), a));
         }
         builtins.many("in_range_float4_float8", (_, a) -> isFloatWithin(a))
                 .many("in_range_float8_float8", (_, a) -> isFloatWithin(a));
     }
 
-    private static boolean isExactWithin(@Nullable Object[] a) {
-        var base = exact(a[1]);
-        var offset = exact(a[2]);
-        checkOffset(!offset.isNaN() && offset.signum() >= 0);
-        var limit = bool(a[3]) ? base.subtract(offset) : base.add(offset);
-        if (limit.isNaN() && !base.isNaN()) {
-            limit = exact(a[0]).isNaN() ? base : exact(a[0]);
-        }
-        return holds(exact(a[0]).compareTo(limit), a);
-    }
 
-    private static boolean isFloatWithin(@Nullable Object[] a) {
-        double value = StrictArguments.real(a[0]);
-        double base = StrictArguments.real(a[1]);
-        double offset = StrictArguments.real(a[2]);
-        checkOffset(offset >= 0);
-        double limit = bool(a[3]) ? base - offset : base + offset;
-        // Every number is within an infinite offset of an infinite base.
-        if (Double.isNaN(limit) && !Double.isNaN(base)) {
-            limit = Double.isNaN(value) ? base : value;
-        }
-        return holds(value == limit ? 0 : Double.compare(value, limit), a);
-    }
 
     private static Numeric exact(@Nullable Object value) {
         return value instanceof Numeric number
@@ -67,11 +46,6 @@ final class NumberInRange {
         return bool(a[4]) ? order <= 0 : order >= 0;
     }
 
-    private static void checkOffset(boolean isValid) {
-        if (!isValid) {
-            throw new SqlException(
-                    SqlState.INVALID_PRECEDING_OR_FOLLOWING_SIZE,
-                    "invalid preceding or following size in window function");
-        }
-    }
+
+private static boolean isFloatWithin(@Nullable Object[] a) { var floats = InRangeComparison.floating(bool(a[3])); return holds(floats.compare(StrictArguments.real(a[0]), StrictArguments.real(a[1]), StrictArguments.real(a[2])), a); }
 }

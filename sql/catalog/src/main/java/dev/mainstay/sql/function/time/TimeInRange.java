@@ -6,6 +6,7 @@ import static dev.mainstay.sql.function.time.TimeArguments.interval;
 import static dev.mainstay.sql.function.time.TimeArguments.micros;
 import static dev.mainstay.sql.function.time.TimeArguments.timeTz;
 import static dev.mainstay.sql.function.time.TimeArguments.zone;
+import dev.mainstay.sql.function.InRangeComparison;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -49,11 +50,7 @@ final class TimeInRange {
 
     private static Interval offset(@Nullable Object[] a) {
         var offset = interval(a[2]);
-        if (Types.get(Oids.INTERVAL).codec().compare(offset, ZERO) < 0) {
-            throw new SqlException(
-                    SqlState.INVALID_PRECEDING_OR_FOLLOWING_SIZE,
-                    "invalid preceding or following size in window function");
-        }
+        InRangeComparison.check(Types.get(Oids.INTERVAL).codec().compare(offset, ZERO) < 0);
         return bool(a[3]) ? IntervalArithmetic.negate(offset) : offset;
     }
 

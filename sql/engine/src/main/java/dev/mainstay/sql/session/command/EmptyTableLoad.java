@@ -211,7 +211,7 @@ final class EmptyTableLoad {
     }
 
     /// The rows of the COPY, which end once at the conversion and then go on.
-    private final class SplitRows implements Rows {
+    private final class SplitRows implements Rows.Once {
         private final Rows all;
         private boolean isSplit;
 
@@ -240,10 +240,6 @@ final class EmptyTableLoad {
             return null;
         }
 
-        @Override
-        public void rewind() {
-            throw new UnsupportedOperationException();
-        }
 
         @Override
         public void close() {}

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// The first call of [#next] runs the whole statement, with its foreign key checks and AFTER
 /// triggers, and stores the result. A reader that stops early therefore cannot leave half of the
 /// statement undone. PostgreSQL does the same for its portals of RETURNING and of writing CTEs.
-final class CompletedRows implements Rows {
+final class CompletedRows implements Rows.Once {
 
     private final Rows root;
     private final boolean hasColumns;
@@ -71,10 +71,6 @@ final class CompletedRows implements Rows {
         reader = store == null ? null : store.read();
     }
 
-    @Override
-    public void rewind() {
-        throw new IllegalStateException("rows are written once");
-    }
 
     @Override
     public void close() {

@@ -14,7 +14,7 @@
 /// - Grouping: [AggregateRows], [HashAggregateRows], [HashGroups], [GroupShape], [AggregateStep],
 ///   [UserAggregate], [AggregateLookup], [SortedState], [HypotheticalState].
 /// - Windows: [WindowRows], [WindowPartition], [WindowFrame], [PeerGroup], [RangeOffset],
-///   [InRangeComparison], [WindowFunction], [WindowAggregate], [RankFunctions],
+///    [WindowFunction], [WindowAggregate], [RankFunctions],
 ///   [WindowValueFunctions].
 /// - Partitions and inheritance children: [ChildRows].
 /// - One range of a parallel scan: [RangeSteps].

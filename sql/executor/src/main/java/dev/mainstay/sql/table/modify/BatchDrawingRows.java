@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The input of an INSERT whose sequence values come from a remote leader. It draws them in a
 /// batch.
-final class BatchDrawingRows implements Rows {
+final class BatchDrawingRows implements Rows.Once {
 
     private final Rows input;
     private final Sequences.Batch draws;
@@ -28,10 +28,6 @@ final class BatchDrawingRows implements Rows {
         return draws.<@Nullable Object @Nullable []>run(input::next);
     }
 
-    @Override
-    public void rewind() {
-        throw new IllegalStateException("rows are written once");
-    }
 
     @Override
     public void close() {

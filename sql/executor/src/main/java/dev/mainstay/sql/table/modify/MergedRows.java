@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs MERGE: applies the first matching WHEN clause to each row of the join. Returns the
 /// RETURNING list or an empty row for each row written, so that the caller can count them.
-public final class MergedRows implements Rows {
+public final class MergedRows implements Rows.Once {
 
     private final Plan.Modify plan;
     private final Execution execution;
@@ -275,10 +275,6 @@ public final class MergedRows implements Rows {
                                         + " row.");
     }
 
-    @Override
-    public void rewind() {
-        throw new IllegalStateException("rows are written once");
-    }
 
     @Override
     public void close() {

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// Runs INSERT, UPDATE or DELETE; PostgreSQL's counterpart is `nodeModifyTable.c`. Writes a row for
 /// each input row, and returns the RETURNING list or an empty row, so that the caller can count.
 /// Foreign keys are checked after the last row.
-public final class ModifiedRows implements Rows {
+public final class ModifiedRows implements Rows.Once {
 
     private final Plan.Modify plan;
     private final Execution execution;
@@ -261,10 +261,6 @@ public final class ModifiedRows implements Rows {
                 : null;
     }
 
-    @Override
-    public void rewind() {
-        throw new IllegalStateException("rows are written once");
-    }
 
     @Override
     public void close() {

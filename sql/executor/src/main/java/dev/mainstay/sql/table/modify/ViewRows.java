@@ -16,7 +16,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Runs INSERT, UPDATE, DELETE or MERGE on a view with INSTEAD OF triggers.
-public final class ViewRows implements Rows {
+public final class ViewRows implements Rows.Once {
 
     private final Plan.Modify plan;
     private final Execution execution;
@@ -108,10 +108,6 @@ public final class ViewRows implements Rows {
         return returning.evaluate(command, isWritten ? now : null, row);
     }
 
-    @Override
-    public void rewind() {
-        throw new IllegalStateException("rows are written once");
-    }
 
     @Override
     public void close() {
