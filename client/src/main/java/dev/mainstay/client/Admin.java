@@ -1,22 +1,13 @@
 package dev.mainstay.client;
 
-import dev.mainstay.client.internal.CallFailure;
-import dev.mainstay.client.internal.NodeConnection;
 import dev.mainstay.client.internal.RpcMethods;
 import dev.mainstay.client.proto.ChangeMembersRequest;
-import dev.mainstay.client.proto.ChangeMembersResponse;
 import dev.mainstay.client.proto.CompactionRequest;
-import dev.mainstay.client.proto.CompactionResponse;
 import dev.mainstay.client.proto.DigestRequest;
-import dev.mainstay.client.proto.DigestResponse;
 import dev.mainstay.client.proto.HashKVRequest;
-import dev.mainstay.client.proto.HashKVResponse;
 import dev.mainstay.client.proto.MembersRequest;
-import dev.mainstay.client.proto.MembersResponse;
 import dev.mainstay.client.proto.StatusRequest;
-import dev.mainstay.client.proto.StatusResponse;
 import dev.mainstay.client.proto.TransferRequest;
-import dev.mainstay.client.proto.TransferResponse;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -101,7 +92,8 @@ public final class Admin {
         return calls.ask(
                 RpcMethods.MEMBERS,
                 MembersRequest.getDefaultInstance(),
-                answer -> new Members(
+                answer ->
+                        new Members(
                                 Member.of(answer.getMembersList()),
                                 answer.getLeader(),
                                 answer.getClusterId()));
@@ -153,7 +145,8 @@ public final class Admin {
         return calls.ask(
                 RpcMethods.DIGEST,
                 request,
-                answer -> new Digest(
+                answer ->
+                        new Digest(
                                 answer.getIndex(),
                                 answer.getRevision(),
                                 answer.getState(),
@@ -189,7 +182,8 @@ public final class Admin {
         return calls.ask(
                 RpcMethods.STATUS,
                 StatusRequest.getDefaultInstance(),
-                answer -> new NodeStatus(
+                answer ->
+                        new NodeStatus(
                                 answer.getVersion(),
                                 answer.getHeader().getMemberId(),
                                 answer.getLeader(),
@@ -212,7 +206,8 @@ public final class Admin {
         return calls.ask(
                 RpcMethods.HASH_KV,
                 HashKVRequest.newBuilder().setRevision(revision).build(),
-                answer -> new KvHash(
+                answer ->
+                        new KvHash(
                                 answer.getHash(),
                                 answer.getCompactRevision(),
                                 answer.getHashRevision()));
@@ -228,6 +223,10 @@ public final class Admin {
 
     /// The asynchronous form of [#compact]. The stage yields the newest revision.
     public CompletionStage<Long> compactAsync(long revision) {
-        return calls.startOnce(RpcMethods.COMPACT, CompactionRequest.newBuilder().setRevision(revision).build(), CompactedException.class, answer -> answer.getHeader().getRevision());
+        return calls.startOnce(
+                RpcMethods.COMPACT,
+                CompactionRequest.newBuilder().setRevision(revision).build(),
+                CompactedException.class,
+                answer -> answer.getHeader().getRevision());
     }
 }

@@ -1,11 +1,11 @@
 package dev.mainstay.client;
 
 import dev.mainstay.client.internal.CallFailure;
-import java.util.function.Function;
 import dev.mainstay.client.internal.ClusterConnection;
 import dev.mainstay.client.internal.NodeConnection;
 import dev.mainstay.client.internal.RpcMethod;
 import java.time.Duration;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -72,24 +72,49 @@ record CallContext(
         return pending;
     }
 
-/// Sends `message`, and returns the future of the converted response.
-<Q, A, R> CallFuture<A, R> ask(RpcMethod<Q, A> method, Q message, Function<A, R> conversion) { return ask(method, message, deadline(), conversion); }
+    /// Sends `message`, and returns the future of the converted response.
+    <Q, A, R> CallFuture<A, R> ask(RpcMethod<Q, A> method, Q message, Function<A, R> conversion) {
+        return ask(method, message, deadline(), conversion);
+    }
 
-<Q, A, R> CallFuture<A, R> ask(RpcMethod<Q, A> method, Q message, long deadline, Function<A, R> conversion) {
-return start(method, message, deadline, new Converted<>(conversion)); }
+    <Q, A, R> CallFuture<A, R> ask(
+            RpcMethod<Q, A> method, Q message, long deadline, Function<A, R> conversion) {
+        return start(method, message, deadline, new Converted<>(conversion));
+    }
 
-/// Starts a change that returns a revision, and that fails with `repeated` when it is made again.
-/// After a lost response that failure means success, at the newest revision.
-<Q, A> CallFuture<A, Long> startOnce(RpcMethod<Q, A> method, Q message, Class<? extends MainstayException> repeated, Function<A, Long> conversion) {
-return start(method, message, new Converted<A, Long>(conversion) {
-@Override public void failed(CallFailure fault) {
-var failure = Exceptions.of(fault);
-if (repeated.isInstance(failure) && fault.maybeExecuted()) { deliver(cluster.revisions().newest()); } else { reject(failure); } } }); }
+    /// Starts a change that returns a revision, and that fails with `repeated` when it is made
+    /// again. After a lost response that failure means success, at the newest revision.
+    <Q, A> CallFuture<A, Long> startOnce(
+            RpcMethod<Q, A> method,
+            Q message,
+            Class<? extends MainstayException> repeated,
+            Function<A, Long> conversion) {
+        return start(
+                method,
+                message,
+                new Converted<A, Long>(conversion) {
+                    @Override
+                    public void failed(CallFailure fault) {
+                        var failure = Exceptions.of(fault);
+                        if (repeated.isInstance(failure) && fault.maybeExecuted()) {
+                            deliver(cluster.revisions().newest());
+                        } else {
+                            reject(failure);
+                        }
+                    }
+                });
+    }
 
-private static class Converted<A, R> extends CallFuture<A, R> {
-private final Function<A, R> conversion;
+    private static class Converted<A, R> extends CallFuture<A, R> {
+        private final Function<A, R> conversion;
 
-Converted(Function<A, R> conversion) { this.conversion = conversion; }
+        Converted(Function<A, R> conversion) {
+            this.conversion = conversion;
+        }
 
-@Override R convert(A answer, NodeConnection from) { return conversion.apply(answer); } }
+        @Override
+        R convert(A answer, NodeConnection from) {
+            return conversion.apply(answer);
+        }
+    }
 }

@@ -6,12 +6,9 @@ import dev.mainstay.client.internal.RpcMethods;
 import dev.mainstay.client.proto.LeaseGrantRequest;
 import dev.mainstay.client.proto.LeaseGrantResponse;
 import dev.mainstay.client.proto.LeaseLeasesRequest;
-import dev.mainstay.client.proto.LeaseLeasesResponse;
 import dev.mainstay.client.proto.LeaseRevokeRequest;
-import dev.mainstay.client.proto.LeaseRevokeResponse;
 import dev.mainstay.client.proto.LeaseStatus;
 import dev.mainstay.client.proto.LeaseTimeToLiveRequest;
-import dev.mainstay.client.proto.LeaseTimeToLiveResponse;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
@@ -107,13 +104,15 @@ public final class Leases {
         return calls.ask(
                 RpcMethods.TIME_TO_LIVE,
                 request,
-                answer -> {if (answer.getTTL() < 0) {
-                            throw new LeaseNotFoundException("no lease " + id, null);
-                        }
-                        return new LeaseTimes(
-                                Duration.ofSeconds(answer.getGrantedTTL()),
-                                Duration.ofSeconds(answer.getTTL()),
-                                answer.getKeysList().stream().map(Bytes::of).toList());});
+                answer -> {
+                    if (answer.getTTL() < 0) {
+                        throw new LeaseNotFoundException("no lease " + id, null);
+                    }
+                    return new LeaseTimes(
+                            Duration.ofSeconds(answer.getGrantedTTL()),
+                            Duration.ofSeconds(answer.getTTL()),
+                            answer.getKeysList().stream().map(Bytes::of).toList());
+                });
     }
 
     /// Returns the ids of all leases.
@@ -144,6 +143,13 @@ public final class Leases {
     static CompletionStage<Long> revoke(CallContext calls, long id) {
         // The keys can be gone before the response arrives.
         calls.cluster().leases().getOrDefault(id, () -> {}).run();
-        return calls.startOnce(RpcMethods.REVOKE, LeaseRevokeRequest.newBuilder().setID(id).build(), LeaseNotFoundException.class, answer -> { calls.observeRevision(answer.getHeader().getRevision()); return answer.getHeader().getRevision(); });
+        return calls.startOnce(
+                RpcMethods.REVOKE,
+                LeaseRevokeRequest.newBuilder().setID(id).build(),
+                LeaseNotFoundException.class,
+                answer -> {
+                    calls.observeRevision(answer.getHeader().getRevision());
+                    return answer.getHeader().getRevision();
+                });
     }
 }

@@ -4,7 +4,6 @@ import dev.mainstay.client.internal.NodeConnection;
 import dev.mainstay.client.internal.RpcMethods;
 import dev.mainstay.client.proto.CommitResponse;
 import dev.mainstay.client.proto.OutcomeRequest;
-import dev.mainstay.client.proto.OutcomeResponse;
 import dev.mainstay.client.proto.ReadRequest;
 import dev.mainstay.client.proto.ReadResponse;
 import dev.mainstay.client.proto.ResponseOp;
@@ -100,17 +99,19 @@ final class StoreCalls implements KeyValueStore {
         return calls.ask(
                 RpcMethods.OUTCOME,
                 request,
-                answer -> {var state =
-                                switch (answer.getState()) {
-                                    case COMMITTED -> Outcome.State.COMMITTED;
-                                    case ABORTED -> Outcome.State.ABORTED;
-                                    case EXPIRED -> Outcome.State.EXPIRED;
-                                    case UNSPECIFIED, UNRECOGNIZED ->
-                                            throw new MainstayException(
-                                                    "an outcome that is not known here");
-                                };
-                        return new Outcome(
-                                state, state == Outcome.State.COMMITTED ? answer.getRevision() : 0);});
+                answer -> {
+                    var state =
+                            switch (answer.getState()) {
+                                case COMMITTED -> Outcome.State.COMMITTED;
+                                case ABORTED -> Outcome.State.ABORTED;
+                                case EXPIRED -> Outcome.State.EXPIRED;
+                                case UNSPECIFIED, UNRECOGNIZED ->
+                                        throw new MainstayException(
+                                                "an outcome that is not known here");
+                            };
+                    return new Outcome(
+                            state, state == Outcome.State.COMMITTED ? answer.getRevision() : 0);
+                });
     }
 
     private static TxnRequest only(Operation operation) {

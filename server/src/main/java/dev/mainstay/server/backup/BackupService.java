@@ -2,11 +2,12 @@ package dev.mainstay.server.backup;
 
 import com.google.protobuf.BoolValue;
 import dev.mainstay.client.proto.SnapshotResponse;
+import dev.mainstay.server.peer.Rpcs;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
@@ -23,13 +24,12 @@ public final class BackupService {
     private static final String NAME = "mainstay.v1.Backups";
 
     private static final MethodDescriptor<BoolValue, SnapshotResponse> BACKUP =
-            MethodDescriptor.<BoolValue, SnapshotResponse>newBuilder()
-                    .setType(MethodDescriptor.MethodType.SERVER_STREAMING)
-                    .setFullMethodName(MethodDescriptor.generateFullMethodName(NAME, "Backup"))
-                    .setRequestMarshaller(ProtoUtils.marshaller(BoolValue.getDefaultInstance()))
-                    .setResponseMarshaller(
-                            ProtoUtils.marshaller(SnapshotResponse.getDefaultInstance()))
-                    .build();
+            Rpcs.method(
+                    NAME,
+                    "Backup",
+                    MethodType.SERVER_STREAMING,
+                    BoolValue.getDefaultInstance(),
+                    SnapshotResponse.getDefaultInstance());
 
     private final LiveState local;
     private final LiveState current;

@@ -234,7 +234,8 @@ public final class StateImage {
         return open(ByteStore.openReadOnly(image, SMALL));
     }
 
-    private static Store open(ByteStore bytes) {
+    /// Opens a state with a feed of its own, which no watcher sees. Closes `bytes` if that fails.
+public static Store open(ByteStore bytes) {
         try {
             return MvccStore.open(bytes, new ChangeFeed(1), StoreSettings.DEFAULT);
         } catch (RuntimeException e) {

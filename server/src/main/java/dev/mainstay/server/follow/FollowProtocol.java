@@ -1,12 +1,10 @@
 package dev.mainstay.server.follow;
 
+import dev.mainstay.server.peer.Rpcs;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
-import io.grpc.Status;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Function;
@@ -19,37 +17,13 @@ public final class FollowProtocol {
 
     /// Takes a [Probe.Request], and returns a [Probe].
     static final MethodDescriptor<byte[], byte[]> PROBE =
-            method(SERVICE, "Probe", MethodType.UNARY);
+            Rpcs.method(SERVICE, "Probe", MethodType.UNARY, Rpcs.BYTES, Rpcs.BYTES);
 
     /// Takes [PullRequest]s, and returns [EntryBatch]es.
     static final MethodDescriptor<byte[], byte[]> PULL =
-            method(SERVICE, "Pull", MethodType.BIDI_STREAMING);
+            Rpcs.method(SERVICE, "Pull", MethodType.BIDI_STREAMING, Rpcs.BYTES, Rpcs.BYTES);
 
     private FollowProtocol() {}
-
-    private static MethodDescriptor<byte[], byte[]> method(
-            String service, String name, MethodType type) {
-        return MethodDescriptor.newBuilder(new Bytes(), new Bytes())
-                .setType(type)
-                .setFullMethodName(MethodDescriptor.generateFullMethodName(service, name))
-                .build();
-    }
-
-    private static final class Bytes implements MethodDescriptor.Marshaller<byte[]> {
-        @Override
-        public InputStream stream(byte[] message) {
-            return new ByteArrayInputStream(message);
-        }
-
-        @Override
-        public byte[] parse(InputStream message) {
-            try {
-                return message.readAllBytes();
-            } catch (IOException e) {
-                throw Status.INTERNAL.withCause(e).asRuntimeException();
-            }
-        }
-    }
 
     static void putText(ByteSink out, String text) {
         var bytes = text.getBytes(StandardCharsets.UTF_8);

@@ -1,9 +1,9 @@
 package dev.mainstay.server.kv;
 
+import com.google.common.cache.CacheBuilder;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.ReadView;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -27,18 +27,6 @@ final class KeyCounts {
 
     /// The number of keys that remain after a page, at the page's revision.
     private final Map<Rest, Long> rests = kept();
-
-    private static <K, V> Map<K, V> kept() {
-        return new LinkedHashMap<>(16, 0.75f, true) {
-
-            private static final long serialVersionUID = 1;
-
-            @Override
-            protected boolean removeEldestEntry(Map.Entry<K, V> eldest) {
-                return size() > KEPT_MAX;
-            }
-        };
-    }
 
     /// Returns the number of keys in a range at a revision.
     long count(ReadView view, KeyRange range, long revision) {
@@ -88,5 +76,13 @@ final class KeyCounts {
 
     private static boolean isSmall(@Nullable Key key) {
         return key == null || key.length() <= KEY_BYTES_MAX;
+    }
+
+    private static <K, V> Map<K, V> kept() {
+        return CacheBuilder.newBuilder()
+                .concurrencyLevel(1)
+                .maximumSize(KEPT_MAX)
+                .<K, V>build()
+                .asMap();
     }
 }

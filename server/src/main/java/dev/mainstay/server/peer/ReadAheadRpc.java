@@ -7,9 +7,9 @@ import dev.mainstay.statemachine.mvcc.MalformedBytesException;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
-import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
@@ -26,16 +26,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class ReadAheadRpc {
 
     private static final MethodDescriptor<ForwardRequest, ForwardResponse> READ =
-            MethodDescriptor.<ForwardRequest, ForwardResponse>newBuilder()
-                    .setType(MethodDescriptor.MethodType.UNARY)
-                    .setFullMethodName(
-                            MethodDescriptor.generateFullMethodName(
-                                    "mainstay.peer.ColdRanges", "Read"))
-                    .setRequestMarshaller(
-                            ProtoUtils.marshaller(ForwardRequest.getDefaultInstance()))
-                    .setResponseMarshaller(
-                            ProtoUtils.marshaller(ForwardResponse.getDefaultInstance()))
-                    .build();
+            Rpcs.method(
+                    "mainstay.peer.ColdRanges",
+                    "Read",
+                    MethodType.UNARY,
+                    ForwardRequest.getDefaultInstance(),
+                    ForwardResponse.getDefaultInstance());
 
     private ReadAheadRpc() {}
 

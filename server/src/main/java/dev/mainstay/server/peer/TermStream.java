@@ -4,7 +4,7 @@ import dev.mainstay.consensus.Peers;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
-import io.grpc.protobuf.ProtoUtils;
+import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
@@ -22,12 +22,12 @@ final class TermStream implements ClientResponseObserver<TermRequest, TermRespon
     static final String SERVICE = "mainstay.peer.Terms";
 
     static final MethodDescriptor<TermRequest, TermResponse> ASK =
-            MethodDescriptor.<TermRequest, TermResponse>newBuilder()
-                    .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
-                    .setFullMethodName(MethodDescriptor.generateFullMethodName(SERVICE, "Ask"))
-                    .setRequestMarshaller(ProtoUtils.marshaller(TermRequest.getDefaultInstance()))
-                    .setResponseMarshaller(ProtoUtils.marshaller(TermResponse.getDefaultInstance()))
-                    .build();
+            Rpcs.method(
+                    SERVICE,
+                    "Ask",
+                    MethodType.BIDI_STREAMING,
+                    TermRequest.getDefaultInstance(),
+                    TermResponse.getDefaultInstance());
 
     private record Request(LongConsumer answer, long since) {}
 

@@ -1,5 +1,6 @@
 package dev.mainstay.server.restore;
 
+import dev.mainstay.server.backup.StateImage;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.group.GroupStateMachine;
 import dev.mainstay.server.telemetry.FileHandles;
@@ -75,7 +76,7 @@ public final class StoreFiles implements GroupStateMachine.StoreOpener {
 
     private Position check(Path image) throws IOException {
         var bytes = ByteStore.openReadOnly(image, settings);
-        try (var store = openPrivately(bytes)) {
+        try (var store = StateImage.open(bytes)) {
             bytes.verify();
             var kept = store.digest();
             var computed = store.recomputeDigest();
@@ -89,14 +90,4 @@ public final class StoreFiles implements GroupStateMachine.StoreOpener {
         }
     }
 
-    private static Store openPrivately(ByteStore bytes) {
-        try {
-            // A private feed, so that no watcher sees a state that is only being verified.
-            return MvccStore.open(
-                    bytes, new ChangeFeed(1), StoreSettings.DEFAULT, LeaseListener.NONE);
-        } catch (RuntimeException e) {
-            bytes.close();
-            throw e;
-        }
-    }
 }

@@ -1,6 +1,6 @@
 package dev.mainstay.server.security;
 
-import java.util.LinkedHashMap;
+import com.google.common.cache.CacheBuilder;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
@@ -18,15 +18,11 @@ public final class LoginThrottle {
 
     /// The least recently used addresses are dropped when there are too many. Guarded by itself.
     private final Map<String, Failed> byAddress =
-            new LinkedHashMap<>(16, 0.75f, true) {
-
-                private static final long serialVersionUID = 1;
-
-                @Override
-                protected boolean removeEldestEntry(Map.Entry<String, Failed> eldest) {
-                    return size() > ADDRESSES_MAX;
-                }
-            };
+            CacheBuilder.newBuilder()
+                    .concurrencyLevel(1)
+                    .maximumSize(ADDRESSES_MAX)
+                    .<String, Failed>build()
+                    .asMap();
 
     public void succeeded(String api, String user, String from, String method) {
         Audit.loggedIn(api, user, from, method);

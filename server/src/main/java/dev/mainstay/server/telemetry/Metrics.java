@@ -172,8 +172,8 @@ public final class Metrics {
     }
 
     /// Exports every value of the map as `mainstay_<prefix>_<name>`. The supplier runs once per
-/// scrape, on the scraping thread, and must not block.
-public void add(String prefix, Supplier<? extends Map<String, ? extends Number>> figures) {
+    /// scrape, on the scraping thread, and must not block.
+    public void add(String prefix, Supplier<? extends Map<String, ? extends Number>> figures) {
         sources.add(new Source(prefix, figures));
     }
 

@@ -145,7 +145,6 @@ public final class IntentOverlay implements ByteReader {
                 : stored.peekKeys(family, span, bytesMax);
     }
 
-
     private boolean isAffected(ColumnFamily family, byte[] from, byte @Nullable [] to) {
         return family == ColumnFamily.CURRENT
                 && committed.get().stream()

@@ -48,7 +48,6 @@ final class RocksSnapshot implements ByteSnapshot {
         return reader.peekKeys(family, span, bytesMax);
     }
 
-
     @Override
     public long count(ColumnFamily family, byte[] from, byte @Nullable [] to) {
         return reader.count(family, from, to);

@@ -6,17 +6,15 @@ import com.google.protobuf.Parser;
 import com.google.protobuf.WireFormat;
 import dev.mainstay.client.proto.SqlRequest;
 import dev.mainstay.client.proto.SqlResponse;
+import dev.mainstay.server.peer.Rpcs;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.type.Encoding;
 import io.grpc.MethodDescriptor;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 
 /// Parses requests on a session's thread, because a large batch would hold up the event loop.
-final class RequestParser implements MethodDescriptor.Marshaller<byte[]> {
+final class RequestParser {
 
     /// An empty parameter takes twenty times as much heap as it takes bytes in the request.
     private static final int PARTS_MAX = 200_000;
@@ -29,21 +27,7 @@ final class RequestParser implements MethodDescriptor.Marshaller<byte[]> {
     /// Returns the same method with requests that stay bytes.
     static MethodDescriptor<byte[], SqlResponse> unparsed(
             MethodDescriptor<SqlRequest, SqlResponse> method) {
-        return method.toBuilder(new RequestParser(), method.getResponseMarshaller()).build();
-    }
-
-    @Override
-    public InputStream stream(byte[] request) {
-        return new ByteArrayInputStream(request);
-    }
-
-    @Override
-    public byte[] parse(InputStream stream) {
-        try {
-            return stream.readAllBytes();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return method.toBuilder(Rpcs.BYTES, method.getResponseMarshaller()).build();
     }
 
     static SqlRequest read(byte[] bytes) {

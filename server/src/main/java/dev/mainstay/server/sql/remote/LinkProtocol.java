@@ -1,5 +1,6 @@
 package dev.mainstay.server.sql.remote;
 
+import dev.mainstay.server.peer.Rpcs;
 import dev.mainstay.sql.txn.lock.LockOwner.Tenure;
 import dev.mainstay.sql.txn.lock.RowPosition;
 import dev.mainstay.statemachine.command.TxnId;
@@ -7,16 +8,9 @@ import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.tuning.Thresholds;
-import io.grpc.Drainable;
-import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
-import io.grpc.MethodDescriptor.Marshaller;
+import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Status;
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -35,12 +29,7 @@ final class LinkProtocol {
     static final String SERVICE = "mainstay.peer.Route";
 
     static final MethodDescriptor<byte[], byte[]> OPEN =
-            MethodDescriptor.<byte[], byte[]>newBuilder()
-                    .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
-                    .setFullMethodName(MethodDescriptor.generateFullMethodName(SERVICE, "Open"))
-                    .setRequestMarshaller(new Bytes())
-                    .setResponseMarshaller(new Bytes())
-                    .build();
+            Rpcs.method(SERVICE, "Open", MethodType.BIDI_STREAMING, Rpcs.BYTES, Rpcs.BYTES);
 
     /// Ends the stream of a node that is revoked for being slow. gRPC itself never uses this code.
     /// Release 0.5 takes it for a failed call, and learns of the end when it reconnects.
@@ -201,37 +190,5 @@ final class LinkProtocol {
             locks.put(Key.wrap(in.raw((int) in.varint())), modes);
         }
         return locks;
-    }
-
-    private static final class DrainableBytes extends ByteArrayInputStream implements Drainable {
-        DrainableBytes(byte[] message) {
-            super(message);
-        }
-
-        @Override
-        public int drainTo(OutputStream target) throws IOException {
-            return (int) transferTo(target);
-        }
-    }
-
-    /// With plain streams, each message would allocate buffers of 8 KB to be sent and of 16 KB to
-    /// be read.
-    private static final class Bytes implements Marshaller<byte[]> {
-
-        @Override
-        public InputStream stream(byte[] value) {
-            return new DrainableBytes(value);
-        }
-
-        @Override
-        public byte[] parse(InputStream stream) {
-            try (stream) {
-                return stream instanceof KnownLength
-                        ? stream.readNBytes(stream.available())
-                        : stream.readAllBytes();
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
     }
 }

@@ -2,22 +2,16 @@ package dev.mainstay.sql.function;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.Interval;
 import dev.mainstay.sql.type.Numeric;
-import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.TimeTz;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// Compares a value with a base plus or minus an offset, like PostgreSQL's `in_range` functions.
 @FunctionalInterface
 public interface InRangeComparison {
 
-
     int compare(Object value, Object base, Object offset);
-
 
     static InRangeComparison whole(boolean isSubtracted) {
         return (value, base, offset) -> {
@@ -83,17 +77,13 @@ public interface InRangeComparison {
         };
     }
 
-
     /// Returns the time part of an offset, cut so that no bound overflows.
     private static long micros(Object offset) {
         return Math.min(((Interval) offset).micros(), Long.MAX_VALUE / 4);
     }
 
-
-
-
     /// Throws 22013 for an offset that is negative or not a number.
-static void check(boolean isNegative) {
+    static void check(boolean isNegative) {
         if (isNegative) {
             throw new SqlException(
                     SqlState.INVALID_PRECEDING_OR_FOLLOWING_SIZE,

@@ -12,10 +12,12 @@ public final class NameList {
     private NameList() {}
 
     /// Returns the names, or null if the list's syntax is invalid.
-    public static @Nullable List<String> parse(String text) { return parse(text, ','); }
+    public static @Nullable List<String> parse(String text) {
+        return parse(text, ',');
+    }
 
-/// Like [#parse(String)], with another character between the names.
-public static @Nullable List<String> parse(String text, char separator) {
+    /// Like [#parse(String)], with another character between the names.
+    public static @Nullable List<String> parse(String text, char separator) {
         var names = new CheckedList<String>();
         int i = skipBlanks(text, 0);
         if (i == text.length()) {
@@ -32,7 +34,9 @@ public static @Nullable List<String> parse(String text, char separator) {
                 names.add(name.toString());
             } else {
                 end = i;
-                while (end < text.length() && text.charAt(end) != separator && !isBlank(text, end)) {
+                while (end < text.length()
+                        && text.charAt(end) != separator
+                        && !isBlank(text, end)) {
                     end++;
                 }
                 if (end == i) {

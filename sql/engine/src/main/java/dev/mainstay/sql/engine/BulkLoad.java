@@ -285,7 +285,6 @@ final class BulkLoad implements Rows.Once {
         return null;
     }
 
-
     @Override
     public void close() {
         if (draws != null) {

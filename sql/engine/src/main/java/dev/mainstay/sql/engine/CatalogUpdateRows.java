@@ -59,7 +59,6 @@ final class CatalogUpdateRows implements Rows.Once {
         return left-- > 0 ? Evaluator.NO_ROW : null;
     }
 
-
     @Override
     public void close() {}
 }

@@ -92,7 +92,6 @@ public final class OpenQuery implements Rows.Once {
         rows.expect(count);
     }
 
-
     @Override
     public void close() {
         if (isClosed) {

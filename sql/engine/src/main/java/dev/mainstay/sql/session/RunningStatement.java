@@ -60,7 +60,6 @@ public record RunningStatement(
             return rows.hasNext() ? rows.next() : null;
         }
 
-
         @Override
         public void close() {}
     }

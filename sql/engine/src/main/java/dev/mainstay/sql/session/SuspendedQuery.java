@@ -76,7 +76,6 @@ public final class SuspendedQuery implements Rows.Once {
         }
     }
 
-
     @Override
     public void close() {
         isOver = true;

@@ -264,7 +264,6 @@ public final class CopyReader implements Rows.Once {
         return text.length() <= SHOWN_MAX ? text : text.substring(0, SHOWN_MAX) + "...";
     }
 
-
     @Override
     public void close() {}
 }

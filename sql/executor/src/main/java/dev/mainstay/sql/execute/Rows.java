@@ -35,7 +35,11 @@ public interface Rows extends AutoCloseable {
     @Override
     void close();
 
-/// Rows that nobody reads twice, such as those whose reading changes a table.
-interface Once extends Rows {
-@Override default void rewind() { throw new IllegalStateException("the rows can be read only once"); } }
+    /// Rows that nobody reads twice, such as those whose reading changes a table.
+    interface Once extends Rows {
+        @Override
+        default void rewind() {
+            throw new IllegalStateException("the rows can be read only once");
+        }
+    }
 }

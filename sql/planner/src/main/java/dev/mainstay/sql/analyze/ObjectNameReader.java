@@ -1,6 +1,5 @@
 package dev.mainstay.sql.analyze;
 
-import dev.mainstay.sql.setting.NameList;
 import dev.mainstay.sql.ast.TypeName;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.TextSearchObject;
@@ -13,10 +12,10 @@ import dev.mainstay.sql.function.OperatorCatalog;
 import dev.mainstay.sql.function.Procedure;
 import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.parse.Parser;
+import dev.mainstay.sql.setting.NameList;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.function.IntConsumer;
 
@@ -242,10 +241,12 @@ final class ObjectNameReader {
         return new SqlException(SqlState.INVALID_NAME, "invalid name syntax");
     }
 
-/// Splits a dotted name, and folds unquoted parts to lower case.
-private static List<String> parts(String text) { var parts = NameList.parse(text, '.');
-if (parts == null || parts.isEmpty() || parts.contains("")) { throw invalidName(); } return parts; }
-
-
-
+    /// Splits a dotted name, and folds unquoted parts to lower case.
+    private static List<String> parts(String text) {
+        var parts = NameList.parse(text, '.');
+        if (parts == null || parts.isEmpty() || parts.contains("")) {
+            throw invalidName();
+        }
+        return parts;
+    }
 }

@@ -1,6 +1,5 @@
 package dev.mainstay.sql.plan;
 
-import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.OperatorForm;

@@ -5,17 +5,10 @@ package dev.mainstay.sql.type;
 /// @param plain the type with its own codec
 public record CollatedCodec(PgType plain, Collator collator) implements ForwardingCodec {
 
-@Override public Codec base() { return plain.codec(); }
-
-
-
-
-
-
-
-
-
-
+    @Override
+    public Codec base() {
+        return plain.codec();
+    }
 
     @Override
     public int compare(Object a, Object b) {

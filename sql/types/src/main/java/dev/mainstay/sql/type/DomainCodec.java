@@ -4,7 +4,8 @@ package dev.mainstay.sql.type;
 /// constraints are expressions, so the session checks them.
 public record DomainCodec(int oid, PgType baseType, int baseTypmod) implements ForwardingCodec {
 
-    @Override public Codec base() {
+    @Override
+    public Codec base() {
         return baseType.codec();
     }
 
@@ -15,7 +16,6 @@ public record DomainCodec(int oid, PgType baseType, int baseTypmod) implements F
         return value;
     }
 
-
     @Override
     public Object decode(byte[] binary, int typmod) {
         return base().decode(binary, baseTypmod);
@@ -25,12 +25,6 @@ public record DomainCodec(int oid, PgType baseType, int baseTypmod) implements F
     public Object decode(byte[] binary, int typmod, Formats formats) {
         return base().decode(binary, baseTypmod, formats);
     }
-
-
-
-
-
-
 
     @Override
     public int compare(Object a, Object b) {

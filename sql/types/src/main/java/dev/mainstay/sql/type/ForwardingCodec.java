@@ -3,7 +3,7 @@ package dev.mainstay.sql.type;
 /// A codec whose values have the text and binary forms of another codec.
 public interface ForwardingCodec extends Codec {
 
-Codec base();
+    Codec base();
 
     @Override
     default Object parse(String text, int typmod, Formats formats) {
@@ -54,5 +54,4 @@ Codec base();
     default Object load(byte[] stored) {
         return base().load(stored);
     }
-
 }

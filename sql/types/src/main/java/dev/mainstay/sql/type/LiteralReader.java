@@ -50,10 +50,12 @@ abstract class LiteralReader {
                 .withDetail(detail);
     }
 
-    /// Appends a part, quoted if it is empty, or has white space or one of the `special` characters.
-    static void append(StringBuilder text, String part, String special) {
+    /// Appends a part, quoted if necessary.
+///
+/// @param isBound whether the part belongs to a range, in which brackets need quotes too
+    static void append(StringBuilder text, String part, boolean isBound) {
         ValueLimit.check((long) text.length() + part.length());
-        if (!needsQuotes(part, special)) {
+        if (!needsQuotes(part, isBound)) {
             text.append(part);
             return;
         }
@@ -69,6 +71,13 @@ abstract class LiteralReader {
         text.append('"');
     }
 
-private static boolean needsQuotes(String part, String special) { for (int i = 0; i < part.length(); i++) { char c = part.charAt(i);
-if (c == '"' || c == '\\' || special.indexOf(c) >= 0 || Ascii.isSpace(c)) { return true; } } return part.isEmpty(); }
+    private static boolean needsQuotes(String part, boolean isBound) {
+        for (int i = 0; i < part.length(); i++) {
+            char c = part.charAt(i);
+            if (c == '"' || c == '\\' || c == '(' || c == ')' || c == ',' || (isBound && (c == '[' || c == ']')) || Ascii.isSpace(c)) {
+                return true;
+            }
+        }
+        return part.isEmpty();
+    }
 }

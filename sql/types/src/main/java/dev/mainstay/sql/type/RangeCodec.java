@@ -53,7 +53,7 @@ public record RangeCodec(PgType element, boolean isDiscrete) implements Containe
 
     private void append(StringBuilder text, @Nullable Object bound, Formats formats) {
         if (bound != null) {
-            LiteralReader.append(text, element.codec().format(bound, formats), "()[],");
+            LiteralReader.append(text, element.codec().format(bound, formats), true);
         }
     }
 

@@ -71,5 +71,4 @@ final class RangeLiteral extends LiteralReader {
     boolean isUpperInclusive() {
         return isUpperInclusive;
     }
-
 }

@@ -73,7 +73,7 @@ public record RecordCodec(int type, List<Field> fields, boolean acceptsShort)
             isFirst = false;
             var field = row.fields()[i];
             if (field != null) {
-                LiteralReader.append(text, type.codec().format(field, formats), "(),");
+                LiteralReader.append(text, type.codec().format(field, formats), false);
             }
         }
         return text.append(')').toString();

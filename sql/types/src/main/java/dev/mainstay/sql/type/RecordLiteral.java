@@ -36,6 +36,4 @@ final class RecordLiteral extends LiteralReader {
             throw malformed("Junk after right parenthesis.");
         }
     }
-
-
 }

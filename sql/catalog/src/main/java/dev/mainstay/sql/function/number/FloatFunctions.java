@@ -46,8 +46,6 @@ public final class FloatFunctions {
         return sum;
     }
 
-
-
     public static double add(double a, double b) {
         double sum = a + b;
         if (Double.isInfinite(sum)) {

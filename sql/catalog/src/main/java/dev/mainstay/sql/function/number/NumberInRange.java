@@ -1,11 +1,9 @@
 package dev.mainstay.sql.function.number;
 
 import static dev.mainstay.sql.function.StrictArguments.bool;
-import dev.mainstay.sql.function.InRangeComparison;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
+import dev.mainstay.sql.function.InRangeComparison;
 import dev.mainstay.sql.function.StrictArguments;
 import dev.mainstay.sql.type.Numeric;
 import java.util.List;
@@ -28,13 +26,17 @@ final class NumberInRange {
                         "int4_int8",
                         "int8_int8",
                         "numeric_numeric")) {
-            builtins.many("in_range_" + types, (_, a) -> holds(InRangeComparison.decimal(bool(a[3])).compare(exact(a[0]), exact(a[1]), exact(a[2])), a));
+            builtins.many(
+                    "in_range_" + types,
+                    (_, a) ->
+                            holds(
+                                    InRangeComparison.decimal(bool(a[3]))
+                                            .compare(exact(a[0]), exact(a[1]), exact(a[2])),
+                                    a));
         }
         builtins.many("in_range_float4_float8", (_, a) -> isFloatWithin(a))
                 .many("in_range_float8_float8", (_, a) -> isFloatWithin(a));
     }
-
-
 
     private static Numeric exact(@Nullable Object value) {
         return value instanceof Numeric number
@@ -46,6 +48,13 @@ final class NumberInRange {
         return bool(a[4]) ? order <= 0 : order >= 0;
     }
 
-
-private static boolean isFloatWithin(@Nullable Object[] a) { var floats = InRangeComparison.floating(bool(a[3])); return holds(floats.compare(StrictArguments.real(a[0]), StrictArguments.real(a[1]), StrictArguments.real(a[2])), a); }
+    private static boolean isFloatWithin(@Nullable Object[] a) {
+        var floats = InRangeComparison.floating(bool(a[3]));
+        return holds(
+                floats.compare(
+                        StrictArguments.real(a[0]),
+                        StrictArguments.real(a[1]),
+                        StrictArguments.real(a[2])),
+                a);
+    }
 }

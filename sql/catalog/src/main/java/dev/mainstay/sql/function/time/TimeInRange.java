@@ -6,11 +6,9 @@ import static dev.mainstay.sql.function.time.TimeArguments.interval;
 import static dev.mainstay.sql.function.time.TimeArguments.micros;
 import static dev.mainstay.sql.function.time.TimeArguments.timeTz;
 import static dev.mainstay.sql.function.time.TimeArguments.zone;
-import dev.mainstay.sql.function.InRangeComparison;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
+import dev.mainstay.sql.function.InRangeComparison;
 import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.Interval;
 import dev.mainstay.sql.type.Oids;

@@ -240,7 +240,6 @@ final class EmptyTableLoad {
             return null;
         }
 
-
         @Override
         public void close() {}
     }

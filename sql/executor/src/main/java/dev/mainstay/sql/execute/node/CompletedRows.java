@@ -71,7 +71,6 @@ final class CompletedRows implements Rows.Once {
         reader = store == null ? null : store.read();
     }
 
-
     @Override
     public void close() {
         root.close();

@@ -1,23 +1,20 @@
 package dev.mainstay.sql.execute.node;
 
-import dev.mainstay.sql.function.InRangeComparison;
-import java.util.List;
-import dev.mainstay.sql.type.TimeTz;
-import dev.mainstay.sql.type.Oids;
-import dev.mainstay.sql.type.Numeric;
-import dev.mainstay.sql.type.Interval;
-import dev.mainstay.sql.type.Codec;
-import dev.mainstay.sql.query.OperatorForm;
-import dev.mainstay.sql.kind.TypeKind;
-import dev.mainstay.sql.function.BuiltInOperators;
-import dev.mainstay.sql.execute.expression.Evaluators;
-import dev.mainstay.sql.execute.Evaluator;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.execute.expression.Evaluators;
+import dev.mainstay.sql.function.BuiltInOperators;
+import dev.mainstay.sql.function.InRangeComparison;
 import dev.mainstay.sql.kind.FrameMode;
+import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.OperatorForm;
+import dev.mainstay.sql.type.Codec;
+import dev.mainstay.sql.type.Interval;
+import dev.mainstay.sql.type.Oids;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// One bound of `RANGE BETWEEN offset …`: a distance from the current row's sort key.
@@ -85,7 +82,8 @@ final class RangeOffset {
         }
         return switch (type) {
             case Oids.NUMERIC -> InRangeComparison.decimal(isSubtracted);
-            case Oids.TIMETZ -> InRangeComparison.timeWithZone(isSubtracted, execution.type(type).codec());
+            case Oids.TIMETZ ->
+                    InRangeComparison.timeWithZone(isSubtracted, execution.type(type).codec());
             case Oids.INT2, Oids.INT4, Oids.INT8 -> InRangeComparison.whole(isSubtracted);
             case Oids.FLOAT4, Oids.FLOAT8 -> InRangeComparison.floating(isSubtracted);
             case Oids.TIME -> InRangeComparison.time(isSubtracted);
@@ -148,5 +146,4 @@ final class RangeOffset {
     private static int compare(Codec order, Object value, @Nullable Object end) {
         return end == null ? 0 : order.compare(value, end);
     }
-
 }

@@ -14,8 +14,7 @@
 /// - Grouping: [AggregateRows], [HashAggregateRows], [HashGroups], [GroupShape], [AggregateStep],
 ///   [UserAggregate], [AggregateLookup], [SortedState], [HypotheticalState].
 /// - Windows: [WindowRows], [WindowPartition], [WindowFrame], [PeerGroup], [RangeOffset],
-///    [WindowFunction], [WindowAggregate], [RankFunctions],
-///   [WindowValueFunctions].
+///   [WindowFunction], [WindowAggregate], [RankFunctions], [WindowValueFunctions].
 /// - Partitions and inheritance children: [ChildRows].
 /// - One range of a parallel scan: [RangeSteps].
 /// - Expressions whose value a step must not reuse: [VolatileCalls].

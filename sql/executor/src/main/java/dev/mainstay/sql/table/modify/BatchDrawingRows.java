@@ -28,7 +28,6 @@ final class BatchDrawingRows implements Rows.Once {
         return draws.<@Nullable Object @Nullable []>run(input::next);
     }
 
-
     @Override
     public void close() {
         input.close();

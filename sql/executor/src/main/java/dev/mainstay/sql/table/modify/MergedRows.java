@@ -275,7 +275,6 @@ public final class MergedRows implements Rows.Once {
                                         + " row.");
     }
 
-
     @Override
     public void close() {
         lock.close();

@@ -261,7 +261,6 @@ public final class ModifiedRows implements Rows.Once {
                 : null;
     }
 
-
     @Override
     public void close() {
         lock.close();

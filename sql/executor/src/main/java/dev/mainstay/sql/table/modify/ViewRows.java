@@ -108,7 +108,6 @@ public final class ViewRows implements Rows.Once {
         return returning.evaluate(command, isWritten ? now : null, row);
     }
 
-
     @Override
     public void close() {
         input.close();

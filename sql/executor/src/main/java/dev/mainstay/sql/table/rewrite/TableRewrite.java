@@ -1,6 +1,5 @@
 package dev.mainstay.sql.table.rewrite;
 
-import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Constraint;
 import dev.mainstay.sql.catalog.Index;
@@ -12,6 +11,7 @@ import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.execute.StatementMemory;
 import dev.mainstay.sql.execute.expression.Evaluators;
+import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.plan.RowRuleReader;
 import dev.mainstay.sql.plan.effect.Effect.Shortcut;
@@ -55,7 +55,6 @@ public final class TableRewrite {
 
     /// The running DDL statement; `catalog` includes its changes so far.
     public record Context(Transaction transaction, CatalogView catalog, Env env) {}
-
 
     private final StoredTables tables;
     private final Queries queries;
