@@ -48,7 +48,7 @@ read_archive() {
     lsn=$(query postgres "select pg_switch_wal()") &&
         eventually is_true "select count(*) = 1 and bool_and(base_backups = 1 and newest_lsn >= '$lsn')
             from ha.recovery_window" &&
-        "$new" restore --archive "file://$dir-archive" --dir "$dir-restored" --nodes 1 \
+        "$new" restore --copy --archive "file://$dir-archive" --dir "$dir-restored" --nodes 1 \
             --base-port $((port + 30)) >/dev/null &&
         psql -XAt "host=127.0.0.1 port=$((port + 30)) user=postgres dbname=postgres" \
             -c "select writer, n from ledger" >"$dir/archive.rows" &&

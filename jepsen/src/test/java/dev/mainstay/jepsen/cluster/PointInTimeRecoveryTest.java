@@ -295,6 +295,7 @@ class PointInTimeRecoveryTest {
         try {
             mainstay(
                     "restore",
+                    "--copy",
                     "--target-lsn",
                     lsn,
                     "--dir",

@@ -235,7 +235,7 @@ public final class StateImage {
     }
 
     /// Opens a state with a feed of its own, which no watcher sees. Closes `bytes` if that fails.
-public static Store open(ByteStore bytes) {
+    public static Store open(ByteStore bytes) {
         try {
             return MvccStore.open(bytes, new ChangeFeed(1), StoreSettings.DEFAULT);
         } catch (RuntimeException e) {

@@ -159,10 +159,6 @@ final class RestoreCommand implements Callable<Integer> {
     @Override
     public Integer call() throws CommandFailure, BadConfig, IOException, InterruptedException {
         var asked = target == null ? new Target() : target;
-        // A local cluster is a trial, and a check creates nothing.
-        if (asked.config == null) {
-            intent.defaultToCopy();
-        }
         if ((file == null) == (archive.url == null)) {
             throw new CommandFailure("name either a backup FILE or an --archive URL");
         }
@@ -201,7 +197,9 @@ final class RestoreCommand implements Callable<Integer> {
         if (asked.config != null) {
             requireEmpty(ConfigLoader.load(asked.config));
         }
-        var next = nextEpoch(asked);
+        if (!asked.isChecking) {
+            intent.check(archive.access(asked.config));
+        }
         try (var files = archive.open(asked.config)) {
             var progress = new ProgressBar();
             var plan = RecoveryPlan.of(files, archive.timeline, wanted, progress);
@@ -214,7 +212,8 @@ final class RestoreCommand implements Callable<Integer> {
                             ? plan.timeline()
                             : plan.segments().getLast().timeline();
             return restore(
-                    asked, ArchiveRestore.of(plan, progress).madeFrom(last.clusterId(), next));
+                    asked,
+                    ArchiveRestore.of(plan, progress).madeFrom(last.clusterId(), nextEpoch(asked)));
         }
     }
 

@@ -89,5 +89,4 @@ public final class StoreFiles implements GroupStateMachine.StoreOpener {
             return store.position();
         }
     }
-
 }

@@ -112,6 +112,14 @@ class CliTest {
                             run(
                                     "restore",
                                     backup.toString(),
+                                    "--dir",
+                                    folder.resolve("local").toString()))
+                    .isOne();
+            assertThat(folder.resolve("local")).doesNotExist();
+            assertThat(
+                            run(
+                                    "restore",
+                                    backup.toString(),
                                     "--copy",
                                     "--config",
                                     config.toString(),

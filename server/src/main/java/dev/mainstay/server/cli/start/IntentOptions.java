@@ -63,11 +63,6 @@ public final class IntentOptions {
         }
     }
 
-    /// Makes the new cluster a copy, unless the operator has asked for a replacement.
-    public void defaultToCopy() {
-        isCopy |= !isReplacement;
-    }
-
     /// @param url the archive that is restored; null for a backup, whose state names its archive
     /// @param node where the new cluster will run, for messages
     public NextEpoch ofRestore(@Nullable String url, ArchiveAccess access, String node)

@@ -51,8 +51,8 @@ abstract class LiteralReader {
     }
 
     /// Appends a part, quoted if necessary.
-///
-/// @param isBound whether the part belongs to a range, in which brackets need quotes too
+    ///
+    /// @param isBound whether the part belongs to a range, in which brackets need quotes too
     static void append(StringBuilder text, String part, boolean isBound) {
         ValueLimit.check((long) text.length() + part.length());
         if (!needsQuotes(part, isBound)) {
@@ -74,7 +74,13 @@ abstract class LiteralReader {
     private static boolean needsQuotes(String part, boolean isBound) {
         for (int i = 0; i < part.length(); i++) {
             char c = part.charAt(i);
-            if (c == '"' || c == '\\' || c == '(' || c == ')' || c == ',' || (isBound && (c == '[' || c == ']')) || Ascii.isSpace(c)) {
+            if (c == '"'
+                    || c == '\\'
+                    || c == '('
+                    || c == ')'
+                    || c == ','
+                    || (isBound && (c == '[' || c == ']'))
+                    || Ascii.isSpace(c)) {
                 return true;
             }
         }
