@@ -43,8 +43,7 @@ public final class ExprTree {
 
     /// Passes the direct children to the consumer, in order.
     public static void each(Expr expression, Consumer<Expr> to) {
-        Interrupts.check();
-        switch (expression) {
+        switch (uninterrupted(expression)) {
             case Expr.Const _,
                     Expr.Var _,
                     Expr.Param _,
@@ -89,23 +88,7 @@ public final class ExprTree {
                 e.arguments().forEach(to);
                 visit(e.alternative() == null ? null : e.alternative().hashed(), to);
             }
-            case Expr.Case _,
-                    Expr.Subscript _,
-                    Expr.NullTest _,
-                    Expr.BooleanTest _,
-                    Expr.Field _,
-                    Expr.Relabel _,
-                    Expr.Collate _,
-                    Expr.CoerceViaText _,
-                    Expr.CoerceToDomain _,
-                    Expr.CoerceArray _ ->
-                    eachOfWrapper(expression, to);
-        }
-    }
-
-    private static void eachOfWrapper(Expr expression, Consumer<Expr> to) {
-        switch (expression) {
-            case Expr.Case e -> {
+                        case Expr.Case e -> {
                 visit(e.operand(), to);
                 for (var when : e.whens()) {
                     to.accept(when.condition());
@@ -130,11 +113,14 @@ public final class ExprTree {
                 to.accept(e.argument());
                 to.accept(e.element());
             }
-            default -> throw new AssertionError(expression);
         }
     }
 
-    private static void visit(@Nullable Expr expression, Consumer<Expr> to) {
+
+    /// Lets a cancel request end a walk at each node.
+private static Expr uninterrupted(Expr node) { Interrupts.check(); return node; }
+
+private static void visit(@Nullable Expr expression, Consumer<Expr> to) {
         if (expression != null) {
             to.accept(expression);
         }
@@ -142,8 +128,7 @@ public final class ExprTree {
 
     /// Returns a copy of the node in which `by` has been applied to each direct child.
     public static Expr map(Expr expression, UnaryOperator<Expr> by) {
-        Interrupts.check();
-        return switch (expression) {
+        return switch (uninterrupted(expression)) {
             case Expr.Const _,
                     Expr.Var _,
                     Expr.Param _,
@@ -153,51 +138,7 @@ public final class ExprTree {
                     Expr.Default _,
                     Expr.Slot _ ->
                     expression;
-            case Expr.FunctionCall _,
-                    Expr.OperatorCall _,
-                    Expr.ScalarArrayCall _,
-                    Expr.Bool _,
-                    Expr.SubLink _,
-                    Expr.Grouping _,
-                    Expr.SubPlan _ ->
-                    call(expression, by);
-            case Expr.AggregateCall e -> aggregate(e, by);
-            case Expr.WindowCall e -> window(e, by);
-            case Expr.Case e -> choice(e, by);
-            case Expr.Coalesce e ->
-                    new Expr.Coalesce(e.type(), map(e.arguments(), by), e.location());
-            case Expr.MinMax e ->
-                    new Expr.MinMax(e.isGreatest(), e.type(), map(e.arguments(), by), e.location());
-            case Expr.ArrayOf e ->
-                    new Expr.ArrayOf(
-                            e.type(),
-                            e.elementType(),
-                            e.isNested(),
-                            map(e.elements(), by),
-                            e.location());
-            case Expr.Row e -> new Expr.Row(e.type(), map(e.fields(), by), e.names(), e.location());
-            case Expr.RowCompare e ->
-                    new Expr.RowCompare(
-                            e.kind(), e.operators(), map(e.left(), by), map(e.right(), by));
-            case Expr.Subscript e -> subscript(e, by);
-            case Expr.FieldStore e ->
-                    new Expr.FieldStore(
-                            by.apply(e.row()), map(e.values(), by), e.attributes(), e.type());
-            case Expr.NullTest _,
-                    Expr.BooleanTest _,
-                    Expr.Field _,
-                    Expr.Relabel _,
-                    Expr.Collate _,
-                    Expr.CoerceViaText _,
-                    Expr.CoerceArray _,
-                    Expr.CoerceToDomain _ ->
-                    wrapper(expression, by);
-        };
-    }
-
-    private static Expr call(Expr expression, UnaryOperator<Expr> by) {
-        return switch (expression) {
-            case Expr.FunctionCall e -> e.withArguments(map(e.arguments(), by));
+                        case Expr.FunctionCall e -> e.withArguments(map(e.arguments(), by));
             case Expr.OperatorCall e -> e.withArguments(map(e.arguments(), by));
             case Expr.ScalarArrayCall e ->
                     new Expr.ScalarArrayCall(
@@ -227,14 +168,29 @@ public final class ExprTree {
                                     : new Expr.SubPlan.Alternative(
                                             by.apply(e.alternative().hashed()),
                                             e.alternative().runs()));
-            default -> throw new AssertionError(expression);
-        };
-    }
-
-    /// Maps the tests, casts and other nodes that wrap one argument.
-    private static Expr wrapper(Expr expression, UnaryOperator<Expr> by) {
-        return switch (expression) {
-            case Expr.NullTest e ->
+            case Expr.AggregateCall e -> aggregate(e, by);
+            case Expr.WindowCall e -> window(e, by);
+            case Expr.Case e -> choice(e, by);
+            case Expr.Coalesce e ->
+                    new Expr.Coalesce(e.type(), map(e.arguments(), by), e.location());
+            case Expr.MinMax e ->
+                    new Expr.MinMax(e.isGreatest(), e.type(), map(e.arguments(), by), e.location());
+            case Expr.ArrayOf e ->
+                    new Expr.ArrayOf(
+                            e.type(),
+                            e.elementType(),
+                            e.isNested(),
+                            map(e.elements(), by),
+                            e.location());
+            case Expr.Row e -> new Expr.Row(e.type(), map(e.fields(), by), e.names(), e.location());
+            case Expr.RowCompare e ->
+                    new Expr.RowCompare(
+                            e.kind(), e.operators(), map(e.left(), by), map(e.right(), by));
+            case Expr.Subscript e -> subscript(e, by);
+            case Expr.FieldStore e ->
+                    new Expr.FieldStore(
+                            by.apply(e.row()), map(e.values(), by), e.attributes(), e.type());
+                        case Expr.NullTest e ->
                     new Expr.NullTest(by.apply(e.argument()), e.isNot(), e.isRow(), e.location());
             case Expr.BooleanTest e ->
                     new Expr.BooleanTest(
@@ -260,9 +216,10 @@ public final class ExprTree {
             case Expr.CoerceToDomain e ->
                     new Expr.CoerceToDomain(
                             by.apply(e.argument()), e.type(), e.typmod(), e.form(), e.location());
-            default -> throw new AssertionError(expression);
         };
     }
+
+
 
     private static Expr aggregate(Expr.AggregateCall e, UnaryOperator<Expr> by) {
         return new Expr.AggregateCall(

@@ -63,7 +63,10 @@ public final class Executor {
             case Plan.ProjectSet project -> new ProjectSetRows(project, execution);
             case Plan.OneTimeFilter gate -> new OneTimeFilterRows(gate, execution);
             case Plan.Filter filter -> new FilterRows(filter, execution);
-            case Plan.NestedLoop _, Plan.HashJoin _ -> join(plan, execution);
+                        case Plan.NestedLoop loop when OuterLoopRows.isFor(loop.kind()) ->
+                    new OuterLoopRows(loop, execution);
+            case Plan.NestedLoop loop -> new NestedLoopRows(loop, execution);
+            case Plan.HashJoin join -> new HashJoinRows(join, null, execution);
             case Plan.MergeJoin join -> new MergeJoinRows(join, execution);
             case Plan.MergeAppend merge ->
                     new MergeAppendRows(
@@ -91,15 +94,6 @@ public final class Executor {
         };
     }
 
-    private static Rows join(Plan plan, Execution execution) {
-        return switch (plan) {
-            case Plan.NestedLoop loop when OuterLoopRows.isFor(loop.kind()) ->
-                    new OuterLoopRows(loop, execution);
-            case Plan.NestedLoop loop -> new NestedLoopRows(loop, execution);
-            case Plan.HashJoin join -> new HashJoinRows(join, null, execution);
-            default -> throw new AssertionError(plan);
-        };
-    }
 
     private static List<Rows> open(List<Plan> plans, Execution execution) {
         var opened = new ArrayList<Rows>(plans.size());

@@ -148,37 +148,6 @@ final class ExplainNodeBuilder {
         }
     }
 
-    private ExplainNode scan(Plan plan) {
-        return switch (plan) {
-            case Plan.SeqScan p ->
-                    on(new ExplainNode("Seq Scan", p), p.table(), p.alias(), p, p.filter())
-                            .kind("Node Type", "Seq Scan");
-            case Plan.IndexScan p -> TidLookup.is(p) ? tid(p) : index(p);
-            case Plan.SystemScan p -> {
-                var relation = catalog.relation(p.relation());
-                var node = new ExplainNode("Seq Scan", p).kind("Node Type", "Seq Scan");
-                yield relation == null ? node : on(node, relation, p.alias(), p, p.filter());
-            }
-            case Plan.FunctionScan p -> {
-                var call = p.calls().getFirst();
-                var name =
-                        call instanceof Expr.FunctionCall f
-                                ? ProcedureCatalog.get(catalog, f.function()).name()
-                                : p.alias();
-                var node = new ExplainNode("Function Scan", p).kind("Node Type", "Function Scan");
-                node.kind("Function Name", name).kind("Alias", p.alias());
-                node.scanned = " on " + name + (name.equals(p.alias()) ? "" : " " + p.alias());
-                if (isVerbose) {
-                    node.detail("Function Call", names.over().of(call));
-                }
-                yield node;
-            }
-            case Plan.ValuesScan p -> named("Values Scan", p, p.alias());
-            case Plan.CteScan p -> named("CTE Scan", p, p.name()).kind("CTE Name", p.name());
-            case Plan.WorkTableScan p -> named("WorkTable Scan", p, p.name());
-            default -> throw new IllegalStateException("no scan");
-        };
-    }
 
     private static ExplainNode named(String title, Plan plan, String name) {
         var node = new ExplainNode(title, plan).kind("Node Type", title).kind("Alias", name);
@@ -414,14 +383,32 @@ final class ExplainNodeBuilder {
         return switch (plan) {
             case Plan.Project p -> projected(p);
             case Plan.Filter p -> filtered(p);
-            case Plan.SeqScan _,
-                    Plan.IndexScan _,
-                    Plan.SystemScan _,
-                    Plan.FunctionScan _,
-                    Plan.ValuesScan _,
-                    Plan.CteScan _,
-                    Plan.WorkTableScan _ ->
-                    scan(plan);
+                        case Plan.SeqScan p ->
+                    on(new ExplainNode("Seq Scan", p), p.table(), p.alias(), p, p.filter())
+                            .kind("Node Type", "Seq Scan");
+            case Plan.IndexScan p -> TidLookup.is(p) ? tid(p) : index(p);
+            case Plan.SystemScan p -> {
+                var relation = catalog.relation(p.relation());
+                var node = new ExplainNode("Seq Scan", p).kind("Node Type", "Seq Scan");
+                yield relation == null ? node : on(node, relation, p.alias(), p, p.filter());
+            }
+            case Plan.FunctionScan p -> {
+                var call = p.calls().getFirst();
+                var name =
+                        call instanceof Expr.FunctionCall f
+                                ? ProcedureCatalog.get(catalog, f.function()).name()
+                                : p.alias();
+                var node = new ExplainNode("Function Scan", p).kind("Node Type", "Function Scan");
+                node.kind("Function Name", name).kind("Alias", p.alias());
+                node.scanned = " on " + name + (name.equals(p.alias()) ? "" : " " + p.alias());
+                if (isVerbose) {
+                    node.detail("Function Call", names.over().of(call));
+                }
+                yield node;
+            }
+            case Plan.ValuesScan p -> named("Values Scan", p, p.alias());
+            case Plan.CteScan p -> named("CTE Scan", p, p.name()).kind("CTE Name", p.name());
+            case Plan.WorkTableScan p -> named("WorkTable Scan", p, p.name());
             case Plan.NestedLoop _, Plan.HashJoin _ -> join(plan);
             case Plan.MergeJoin p -> mergeJoin(p);
             case Plan.Aggregate p -> aggregate(p);
