@@ -48,7 +48,7 @@ public final class GroupMembers implements Members {
     private final Leadership leadership;
     private final PeerCalls remote;
     private final MemberAnnouncements announcements;
-    private final MemberAnnouncements.Settings settings;
+    private final SettingWrites settings;
     private final CascadingReplicas cascading;
     private final boolean isStandby;
     private final Map<MemberId, Downstream> downstreams = new ConcurrentHashMap<>();
@@ -60,7 +60,7 @@ public final class GroupMembers implements Members {
             Leadership leadership,
             PeerCalls remote,
             Supplier<Store> store,
-            MemberAnnouncements.Settings settings,
+            SettingWrites settings,
             CascadingReplicas cascading,
             Self self) {
         this.log = log;

@@ -28,16 +28,11 @@ public final class MemberAnnouncements {
 
     public static final String PREFIX = "member.";
 
-    /// Changes a replicated setting, and blocks until it is stored.
-    interface Settings {
-        void put(String name, byte @Nullable [] value)
-                throws LogOperationException, InterruptedException;
-    }
 
     private final Supplier<Store> store;
-    private final Settings settings;
+    private final SettingWrites settings;
 
-    MemberAnnouncements(Supplier<Store> store, Settings settings) {
+    MemberAnnouncements(Supplier<Store> store, SettingWrites settings) {
         this.store = store;
         this.settings = settings;
     }

@@ -12,11 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Changes replicated settings, and blocks until the change is applied on this node.
 public record SettingWrites(Gateway gateway, Duration timeout)
-        implements MemberAnnouncements.Settings {
+ {
 
-    @Override
-    public void put(String name, byte @Nullable [] value)
-            throws LogOperationException, InterruptedException {
+    public void put(String name, byte @Nullable [] value) throws LogOperationException, InterruptedException {
         put(name, value, null);
     }
 

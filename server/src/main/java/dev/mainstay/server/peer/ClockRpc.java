@@ -1,5 +1,6 @@
 package dev.mainstay.server.peer;
 
+import io.grpc.MethodDescriptor.MethodType;
 import dev.mainstay.server.gateway.ClusterClock;
 import dev.mainstay.server.gateway.ClusterClock.Reading;
 import io.grpc.CallOptions;
@@ -29,12 +30,7 @@ public final class ClockRpc {
     private static final String SERVICE = "mainstay.peer.Clock";
 
     private static final MethodDescriptor<ReportRequest, Reading> READ =
-            MethodDescriptor.<ReportRequest, Reading>newBuilder()
-                    .setType(MethodDescriptor.MethodType.UNARY)
-                    .setFullMethodName(MethodDescriptor.generateFullMethodName(SERVICE, "Read"))
-                    .setRequestMarshaller(ProtoUtils.marshaller(ReportRequest.getDefaultInstance()))
-                    .setResponseMarshaller(new ReadingMarshaller())
-                    .build();
+            Rpcs.method(SERVICE, "Read", MethodType.UNARY, ProtoUtils.marshaller(ReportRequest.getDefaultInstance()), new ReadingMarshaller());
 
     private ClockRpc() {}
 

@@ -1,5 +1,6 @@
 package dev.mainstay.server.cli.local;
 
+import dev.mainstay.consensus.DurableFiles;
 import dev.mainstay.consensus.Identity;
 import dev.mainstay.server.cli.remote.ConnectionOptions;
 import dev.mainstay.server.cli.remote.NodeReport;
@@ -136,7 +137,7 @@ public final class ClusterNode {
     }
 
     void erase() throws IOException {
-        ClusterFolder.delete(config.directory());
+        DurableFiles.deleteTree(config.directory());
     }
 
     /// Returns the last line of the journal, which for a halted node is the reason.

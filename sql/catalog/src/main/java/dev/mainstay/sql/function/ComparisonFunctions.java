@@ -50,14 +50,7 @@ public final class ComparisonFunctions {
             builtins.two(type + "eq", (_, a, b) -> int8(a) == unsigned(b))
                     .two(type + "neq", (_, a, b) -> int8(a) != unsigned(b));
         }
-        builtins.two("record_image_eq", (_, a, b) -> compareImages(a, b) == 0)
-                .two("record_image_ne", (_, a, b) -> compareImages(a, b) != 0)
-                .two("record_image_lt", (_, a, b) -> compareImages(a, b) < 0)
-                .two("record_image_le", (_, a, b) -> compareImages(a, b) <= 0)
-                .two("record_image_gt", (_, a, b) -> compareImages(a, b) > 0)
-                .two("record_image_ge", (_, a, b) -> compareImages(a, b) >= 0)
-                .two("btrecordimagecmp", (_, a, b) -> Integer.signum(compareImages(a, b)))
-                .two("booland_statefunc", (_, a, b) -> bool(a) && bool(b))
+        add(builtins, "record_image_", "", "btrecordimagecmp", ComparisonFunctions::compareImages); builtins.two("booland_statefunc", (_, a, b) -> bool(a) && bool(b))
                 .two("boolor_statefunc", (_, a, b) -> bool(a) || bool(b));
     }
 

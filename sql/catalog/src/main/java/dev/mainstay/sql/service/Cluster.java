@@ -143,9 +143,7 @@ public interface Cluster {
     List<Event> events();
 
     /// Returns the asynchronous commits that were lost in a change of leader, oldest first.
-    default List<LostCommit> lostCommits() {
-        return List.of();
-    }
+    List<LostCommit> lostCommits();
 
     /// Sends a request to all members, this one included. Returns the replies by member name; a
     /// member that does not respond within a second has an empty reply.
@@ -170,9 +168,7 @@ public interface Cluster {
 
     /// Returns the values that PostgreSQL's settings of files, TLS and addresses have on this node,
     /// such as `data_directory`.
-    default Map<String, String> nodeSettings() {
-        return Map.of();
-    }
+    Map<String, String> nodeSettings();
 
     /// Returns the archive's service; null if this node cannot archive.
     default @Nullable ArchiveService archive() {

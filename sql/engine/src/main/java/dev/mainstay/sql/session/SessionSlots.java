@@ -220,8 +220,8 @@ public final class SessionSlots implements ReplicationSlots {
         }
     }
 
-    @Override
-    public void alter(String name, @Nullable Boolean isTwoPhase, @Nullable Boolean isFailover) {
+    /// Changes the options of a logical slot; null keeps an option.
+void alter(String name, @Nullable Boolean isTwoPhase, @Nullable Boolean isFailover) {
         var _ =
                 using(
                         name,

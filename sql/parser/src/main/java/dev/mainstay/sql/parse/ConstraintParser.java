@@ -112,10 +112,7 @@ final class ConstraintParser {
 
     private static Constraint expression(
             Tokens t, ConstrType type, @Nullable String name, int location) {
-        t.expect(LPAREN);
-        var value = ExpressionParser.any(t);
-        t.expect(RPAREN);
-        return plain(type, name, value, location);
+        return plain(type, name, ExpressionParser.inParentheses(t), location);
     }
 
     static boolean nullsNotDistinct(Tokens t) {
@@ -166,12 +163,7 @@ final class ConstraintParser {
             t.expect(INDEX, TABLESPACE);
             space = DefinitionParser.tablespace(t);
         }
-        Expression where = null;
-        if (type == ConstrType.EXCLUSION && t.accept(WHERE)) {
-            t.expect(LPAREN);
-            where = ExpressionParser.any(t);
-            t.expect(RPAREN);
-        }
+        var where = type == ConstrType.EXCLUSION && t.accept(WHERE) ? ExpressionParser.inParentheses(t) : null;
         return new Constraint(
                 type,
                 name,

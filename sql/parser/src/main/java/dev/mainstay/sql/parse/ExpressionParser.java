@@ -260,4 +260,7 @@ final class ExpressionParser {
     static Expression right(Tokens t, int level, boolean isRestricted) {
         return climb(t, level, isRestricted);
     }
+
+/// Parses an expression in parentheses that belong to a clause, as in `CHECK (…)`.
+static Expression inParentheses(Tokens t) { t.expect(LPAREN); var value = any(t); t.expect(RPAREN); return value; }
 }

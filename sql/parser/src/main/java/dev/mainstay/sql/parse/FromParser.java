@@ -265,9 +265,7 @@ final class FromParser {
         t.expect(RPAREN);
         Expression seed = null;
         if (t.accept(REPEATABLE)) {
-            t.expect(LPAREN);
-            seed = ExpressionParser.any(t);
-            t.expect(RPAREN);
+            seed = ExpressionParser.inParentheses(t);
         }
         return new RangeTableSample(table, method, args, seed, location);
     }

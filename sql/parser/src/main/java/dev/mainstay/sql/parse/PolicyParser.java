@@ -88,7 +88,7 @@ final class PolicyParser {
     }
 
     private static @Nullable Expression using(Tokens t) {
-        return t.accept(USING) ? condition(t) : null;
+        return t.accept(USING) ? ExpressionParser.inParentheses(t) : null;
     }
 
     private static @Nullable Expression check(Tokens t) {
@@ -96,13 +96,7 @@ final class PolicyParser {
             return null;
         }
         t.expect(CHECK);
-        return condition(t);
+        return ExpressionParser.inParentheses(t);
     }
 
-    private static Expression condition(Tokens t) {
-        t.expect(LPAREN);
-        var condition = ExpressionParser.any(t);
-        t.expect(RPAREN);
-        return condition;
-    }
 }

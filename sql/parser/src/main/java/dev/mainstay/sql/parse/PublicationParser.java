@@ -100,9 +100,7 @@ final class PublicationParser {
         var columns = NameParser.optionalColumns(t);
         Expression where = null;
         if (t.accept(WHERE)) {
-            t.expect(LPAREN);
-            where = ExpressionParser.any(t);
-            t.expect(RPAREN);
+            where = ExpressionParser.inParentheses(t);
         }
         return new PublicationTable(relation, columns, where);
     }

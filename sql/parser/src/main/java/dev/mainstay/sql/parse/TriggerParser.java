@@ -37,9 +37,7 @@ final class TriggerParser {
         boolean isForEachRow = isForEachRow(t);
         Expression condition = null;
         if (t.accept(WHEN)) {
-            t.expect(LPAREN);
-            condition = ExpressionParser.any(t);
-            t.expect(RPAREN);
+            condition = ExpressionParser.inParentheses(t);
         }
         t.expect(EXECUTE);
         if (!t.accept(FUNCTION)) {

@@ -97,7 +97,7 @@ final class QueryCollations {
             var operation = bind(query.setOperation);
             query.setOperation = operation.tree();
             // The targets name the columns of the leftmost operand, and mean those of the result.
-            entries.put(leftmost(operation.tree()), operation.columns());
+            entries.put(SetOperationAnalyzer.leftmost(operation.tree()), operation.columns());
         }
         var targets = derive(query.targets);
         query.orderBy = bind(query.orderBy, targets);
@@ -175,7 +175,7 @@ final class QueryCollations {
 
     private BoundOperation bind(Query.SetOperation operation) {
         if (!(operation instanceof Query.SetOperation.Node node)) {
-            var operand = (RangeEntry.Subquery) query.range.get(leftmost(operation) - 1);
+            var operand = (RangeEntry.Subquery) query.range.get(SetOperationAnalyzer.leftmost(operation) - 1);
             return new BoundOperation(operation, below(operand.query()).bindOperand());
         }
         var left = bind(node.left());
@@ -225,12 +225,6 @@ final class QueryCollations {
         return DerivedCollation.implicit(type, collations.ofType(type), 0);
     }
 
-    private static int leftmost(Query.SetOperation operation) {
-        return switch (operation) {
-            case Query.SetOperation.Leaf leaf -> leaf.entry();
-            case Query.SetOperation.Node node -> leftmost(node.left());
-        };
-    }
 
     DerivedCollation of(Expr.Var column) {
         var columns =

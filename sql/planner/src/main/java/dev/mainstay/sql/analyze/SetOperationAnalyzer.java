@@ -94,7 +94,7 @@ final class SetOperationAnalyzer {
                         + " is not allowed with UNION/INTERSECT/EXCEPT");
     }
 
-    private static int leftmost(SetOperation operation) {
+    static int leftmost(SetOperation operation) {
         return switch (operation) {
             case SetOperation.Leaf(int entry) -> entry;
             case SetOperation.Node node -> leftmost(node.left());

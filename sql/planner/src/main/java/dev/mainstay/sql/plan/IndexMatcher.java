@@ -255,7 +255,7 @@ final class IndexMatcher {
         return BuiltInOperators.get(operator).commutator();
     }
 
-    private static IndexCondition truth(boolean value) {
+    static IndexCondition truth(boolean value) {
         var operand = new Operand(value ? Simplifier.TRUE : Simplifier.FALSE, Oids.BOOL, Oids.BOOL);
         return new Comparison(Strategy.EQUAL, operand, false);
     }

@@ -102,14 +102,14 @@ final class PartitionMatcher {
 
     private @Nullable IndexCondition test(Expr condition, int part) {
         return switch (condition) {
-            case Expr _ when isPart(condition, part) -> truth(true);
-            case Expr.Bool not when isPart(not.arguments().getFirst(), part) -> truth(false);
+            case Expr _ when isPart(condition, part) -> IndexMatcher.truth(true);
+            case Expr.Bool not when isPart(not.arguments().getFirst(), part) -> IndexMatcher.truth(false);
             case Expr.BooleanTest test when isPart(test.argument(), part) -> {
                 var value = test.value();
                 if (value == null) {
                     yield new IndexCondition.NullTest(test.isNot());
                 }
-                yield test.isNot() ? null : truth(value);
+                yield test.isNot() ? null : IndexMatcher.truth(value);
             }
             case Expr.NullTest test when !test.isRow() && isPart(test.argument(), part) ->
                     new IndexCondition.NullTest(test.isNot());
@@ -129,12 +129,6 @@ final class PartitionMatcher {
         };
     }
 
-    private static IndexCondition truth(boolean value) {
-        var operand =
-                new IndexCondition.Operand(
-                        value ? Simplifier.TRUE : Simplifier.FALSE, Oids.BOOL, Oids.BOOL);
-        return new IndexCondition.Comparison(IndexCondition.Strategy.EQUAL, operand, false);
-    }
 
     private @Nullable IndexCondition comparison(int operator, Expr value, boolean isAny, int part) {
         int strategy = OperatorFamilies.strategy(operator, family(part));

@@ -63,20 +63,10 @@ public interface Statistics {
 
     /// The statistics of a column, as in `pg_statistic`.
     ///
-    /// @param width the average size in bytes
     /// @param distinct the number of distinct values; if negative, as a fraction of the rows; 0 if
     ///   unknown
     /// @param common the most common values, with their `frequencies` among all rows
     /// @param histogram ascending bounds that divide the other values into equally large buckets
-    /// @param correlation between the values' order and the rows' order, from -1 to 1
     /// @param collator the order of the values
-    record Column(
-            double nullFraction,
-            int width,
-            double distinct,
-            List<Object> common,
-            List<Double> frequencies,
-            List<Object> histogram,
-            double correlation,
-            Collator collator) {}
+    record Column(double nullFraction, double distinct, List<Object> common, List<Double> frequencies, List<Object> histogram, Collator collator) {}
 }

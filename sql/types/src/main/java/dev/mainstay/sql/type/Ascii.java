@@ -76,4 +76,14 @@ public final class Ascii {
     public static boolean isDigitAt(String text, int index) {
         return index < text.length() && isDigit(text.charAt(index));
     }
+
+    /// Returns the index after the run of digits that starts at `from`.
+    public static int skipDigits(String text, int from) {
+        int at = from;
+        while (at < text.length() && isDigit(text.charAt(at))) {
+            at++;
+        }
+        return at;
+    }
+
 }

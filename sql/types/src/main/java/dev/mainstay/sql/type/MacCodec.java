@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// macaddr and macaddr8: six or eight bytes, held as a `Long`, the first byte highest.
-final class MacCodec implements Codec {
+public final class MacCodec implements Codec {
 
     /// The forms of a macaddr, in the order in which PostgreSQL tries them.
     private static final List<Pattern> FORMS =

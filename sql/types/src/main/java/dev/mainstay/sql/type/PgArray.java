@@ -1,5 +1,7 @@
 package dev.mainstay.sql.type;
 
+import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.error.ValueErrors;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.statemachine.tuning.Thresholds;
 import java.util.Arrays;
@@ -150,4 +152,10 @@ public final class PgArray {
             return new PgArray(target, array.lengths, array.lowerBounds, converted);
         }
     }
+
+/// Throws 2202E unless the array is `{key, value, …}` or `{{key, value}, …}`.
+public void checkPairs() {
+if (dimensions() > 2) { throw ValueErrors.wrongSubscriptCount(); }
+if (dimensions() == 2 && lengths[1] != 2) { throw SqlErrors.arraySubscript("array must have two columns"); }
+if (elements.length % 2 != 0) { throw SqlErrors.arraySubscript("array must have even number of elements"); } }
 }

@@ -123,15 +123,7 @@ public final class HstoreFunctions {
 
     private static Hstore ofPairs(PgArray array) {
         @Nullable Object[] elements = array.elements();
-        if (array.dimensions() > 2) {
-            throw ValueErrors.wrongSubscriptCount();
-        }
-        if (array.dimensions() == 2 && array.lengths()[1] != 2) {
-            throw SqlErrors.arraySubscript("array must have two columns");
-        }
-        if (elements.length % 2 != 0) {
-            throw SqlErrors.arraySubscript("array must have even number of elements");
-        }
+        array.checkPairs();
         var pairs = new Hstore.Builder();
         for (int i = 0; i < elements.length; i += 2) {
             pairs.add(key(elements[i]), (String) elements[i + 1]);

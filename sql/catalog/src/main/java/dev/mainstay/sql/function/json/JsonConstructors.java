@@ -195,16 +195,7 @@ final class JsonConstructors {
 
     /// Reads keys and values from `{key, value, …}` or `{{key, value}, …}`.
     private static Pairs pairs(PgArray array) {
-        int dimensions = array.dimensions();
-        if (dimensions > 2) {
-            throw ValueErrors.wrongSubscriptCount();
-        }
-        if (dimensions == 1 && array.elements().length % 2 != 0) {
-            throw SqlErrors.arraySubscript("array must have even number of elements");
-        }
-        if (dimensions == 2 && array.lengths()[1] != 2) {
-            throw SqlErrors.arraySubscript("array must have two columns");
-        }
+        array.checkPairs();
         var pairs = new Pairs();
         for (int i = 0; i < array.elements().length; i += 2) {
             pairs.add(array.elements()[i], array.elements()[i + 1]);

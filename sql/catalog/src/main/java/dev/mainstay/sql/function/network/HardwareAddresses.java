@@ -1,6 +1,7 @@
 package dev.mainstay.sql.function.network;
 
 import static dev.mainstay.sql.function.StrictArguments.int8;
+import dev.mainstay.sql.type.MacCodec;
 
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Builtins;
@@ -20,7 +21,7 @@ final class HardwareAddresses {
         builtins.one("macaddr_trunc", (_, a) -> int8(a) & ~0xFF_FFFFL)
                 .one("macaddr8_trunc", (_, a) -> int8(a) & ~0xFF_FFFF_FFFFL)
                 .one("macaddr8_set7bit", (_, a) -> int8(a) | 0x02L << 56)
-                .one("macaddrtomacaddr8", (_, a) -> widen(int8(a)))
+                .one("macaddrtomacaddr8", (_, a) -> MacCodec.widen(int8(a)))
                 .one("macaddr8tomacaddr", (_, a) -> narrow(int8(a)));
     }
 
@@ -36,9 +37,6 @@ final class HardwareAddresses {
                 .two(type + "_or", (_, a, b) -> int8(a) | int8(b));
     }
 
-    private static long widen(long six) {
-        return (six >>> 24) << 40 | MIDDLE | (six & 0xFF_FFFFL);
-    }
 
     private static long narrow(long eight) {
         if ((eight & 0xFFFFL << 24) != MIDDLE) {

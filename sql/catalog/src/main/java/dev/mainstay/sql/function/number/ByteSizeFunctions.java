@@ -63,11 +63,11 @@ public final class ByteSizeFunctions {
         if (text.startsWith("-", at) || text.startsWith("+", at)) {
             at++;
         }
-        int whole = digitsEnd(text, at);
+        int whole = Ascii.skipDigits(text, at);
         int end = whole;
         boolean hasDigits = whole > at;
         if (text.startsWith(".", end)) {
-            end = digitsEnd(text, end + 1);
+            end = Ascii.skipDigits(text, end + 1);
             hasDigits |= end > whole + 1;
         }
         if (!hasDigits) {
@@ -75,19 +75,12 @@ public final class ByteSizeFunctions {
         }
         if (text.regionMatches(true, end, "e", 0, 1)) {
             int sign = text.startsWith("-", end + 1) || text.startsWith("+", end + 1) ? 2 : 1;
-            int exponent = digitsEnd(text, end + sign);
+            int exponent = Ascii.skipDigits(text, end + sign);
             return exponent > end + sign ? exponent : end;
         }
         return end;
     }
 
-    private static int digitsEnd(String text, int start) {
-        int at = start;
-        while (at < text.length() && Ascii.isDigit(text.charAt(at))) {
-            at++;
-        }
-        return at;
-    }
 
     private static long factor(String unit, String text) {
         return switch (unit.toLowerCase(Locale.ROOT)) {

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.ddl.type;
 
+import dev.mainstay.sql.type.BooleanOption;
 import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.ObjectStmt;
 import dev.mainstay.sql.ast.TypeName;
@@ -138,7 +139,7 @@ public final class CollationDdl {
                         ? BuiltinLocales.canonical(locale(options, "locale"))
                         : locale(options, isIcu ? "locale" : "lc_collate");
         var ctype = isIcu || isBuiltin ? "" : locale(options, "lc_ctype");
-        boolean isDeterministic = isTrue(options.get("deterministic"));
+        var deterministic = options.get("deterministic"); boolean isDeterministic = deterministic == null || BooleanOption.isOn("deterministic", deterministic.text());
         if (!isIcu) {
             checkLibc(isBuiltin ? List.of() : List.of(locale, ctype), isDeterministic);
         }
@@ -187,14 +188,6 @@ public final class CollationDdl {
         return DefinitionOptions.value(option).text();
     }
 
-    private static boolean isTrue(@Nullable DefElem option) {
-        var text = option == null ? null : option.text();
-        return switch (text == null ? "true" : text.toLowerCase(Locale.ROOT)) {
-            case "true", "on", "1" -> true;
-            case "false", "off", "0" -> false;
-            default -> throw SqlErrors.syntax("deterministic requires a Boolean value");
-        };
-    }
 
     private Collation get(List<String> name) {
         return CollationCatalog.of(ddl.view()).get(ColumnTypes.findCollation(ddl, name, 0));

@@ -1,20 +1,20 @@
 package dev.mainstay.sql.type.time;
 
-import static dev.mainstay.sql.type.time.DateReader.digits;
 import static dev.mainstay.sql.type.time.DateReader.integer;
+import dev.mainstay.sql.type.Ascii;
 
 /// A time written with colons. The caller checks the range of the hour.
 record ClockTime(long hour, int minute, int second, int micros) {
 
     /// @param isMinuteToSecond true if a time of two fields means minutes and seconds
     static ClockTime parse(String text, boolean isMinuteToSecond) {
-        int end = digits(text, 0);
+        int end = Ascii.skipDigits(text, 0);
         long hour = hour(text, end);
         if (end == text.length() || text.charAt(end) != ':') {
             throw DateTimeParseError.format();
         }
         int from = end + 1;
-        end = digits(text, from);
+        end = Ascii.skipDigits(text, from);
         int minute = integer(text, from, end);
         if (end == text.length()) {
             return isMinuteToSecond ? shifted(hour, minute, 0) : checked(hour, minute, 0, 0);
@@ -23,7 +23,7 @@ record ClockTime(long hour, int minute, int second, int micros) {
             return shifted(hour, minute, DateReader.fraction(text, end));
         }
         from = end + 1;
-        end = digits(text, from);
+        end = Ascii.skipDigits(text, from);
         int second = integer(text, from, end);
         if (end < text.length() && text.charAt(end) != '.') {
             throw DateTimeParseError.format();

@@ -2,6 +2,7 @@ package dev.mainstay.sql.type.time;
 
 import static dev.mainstay.sql.type.Ascii.isDigit;
 import static dev.mainstay.sql.type.Ascii.isLetter;
+import dev.mainstay.sql.type.Ascii;
 
 import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.type.Formats.DateOrder;
@@ -107,7 +108,7 @@ final class DateReader {
 
     /// Reads a lone number as a date field or, once the date is complete, as a time without colons.
     int number(String text, boolean hasMonthName, int known) {
-        int digits = digits(text, 0);
+        int digits = Ascii.skipDigits(text, 0);
         int value = integer(text, 0, digits);
         if (digits == 0) {
             throw DateTimeParseError.format();
@@ -226,14 +227,6 @@ final class DateReader {
         }
     }
 
-    /// Returns the index after the run of digits that starts at `from`.
-    static int digits(String text, int from) {
-        int at = from;
-        while (at < text.length() && isDigit(text.charAt(at))) {
-            at++;
-        }
-        return at;
-    }
 
     /// Parses a range that holds only digits. An empty range is 0.
     static int integer(String text, int from, int to) {

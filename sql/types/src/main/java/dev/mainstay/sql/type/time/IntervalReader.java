@@ -1,6 +1,6 @@
 package dev.mainstay.sql.type.time;
 
-import static dev.mainstay.sql.type.time.DateReader.digits;
+import dev.mainstay.sql.type.Ascii;
 
 import dev.mainstay.sql.type.Formats.IntervalStyle;
 import dev.mainstay.sql.type.Interval;
@@ -131,7 +131,7 @@ final class IntervalReader {
         }
         boolean isMinus = text.charAt(0) == '-';
         int from = isMinus || text.charAt(0) == '+' ? 1 : 0;
-        int end = digits(text, from);
+        int end = Ascii.skipDigits(text, from);
         long value = IntervalSum.parse(text, from, end, isMinus);
         double fraction = 0;
         if (end < text.length() && text.charAt(end) == '-') {
@@ -163,7 +163,7 @@ final class IntervalReader {
 
     /// Reads the months of `years-months`.
     private static int months(String text, int from) {
-        int end = digits(text, from);
+        int end = Ascii.skipDigits(text, from);
         int months = DateReader.integer(text, from, end);
         if (months >= 12) {
             throw DateTimeParseError.overflow();

@@ -1,6 +1,6 @@
 package dev.mainstay.sql.type.time;
 
-import static dev.mainstay.sql.type.time.DateReader.digits;
+import dev.mainstay.sql.type.Ascii;
 
 import dev.mainstay.sql.type.time.DateTimeKeywords.Unit;
 
@@ -154,7 +154,7 @@ final class IsoIntervalReader {
         value = (long) number;
         fraction = number - value;
         int from = text.charAt(at) == '-' ? at + 1 : at;
-        width = digits(text, from) - from;
+        width = Ascii.skipDigits(text, from) - from;
         at = end;
     }
 }

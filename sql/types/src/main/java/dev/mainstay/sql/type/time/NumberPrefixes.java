@@ -1,6 +1,7 @@
 package dev.mainstay.sql.type.time;
 
 import static dev.mainstay.sql.type.Ascii.isDigit;
+import dev.mainstay.sql.type.Ascii;
 
 /// Reads numbers inside a text the way C's library does.
 final class NumberPrefixes {
@@ -14,7 +15,7 @@ final class NumberPrefixes {
 
     /// Parses the fraction from the point at `at` to the end of the text. A point alone is 0.
     static double fraction(String text, int at) {
-        int end = DateReader.digits(text, at + 1);
+        int end = Ascii.skipDigits(text, at + 1);
         if (end < text.length()) {
             throw DateTimeParseError.format();
         }
@@ -36,10 +37,10 @@ final class NumberPrefixes {
         if (at < text.length() && (text.charAt(at) == '-' || text.charAt(at) == '+')) {
             at++;
         }
-        int digits = DateReader.digits(text, at) - at;
+        int digits = Ascii.skipDigits(text, at) - at;
         at += digits;
         if (at < text.length() && text.charAt(at) == '.') {
-            int after = DateReader.digits(text, at + 1);
+            int after = Ascii.skipDigits(text, at + 1);
             digits += after - at - 1;
             at = after;
         }
@@ -53,7 +54,7 @@ final class NumberPrefixes {
                 exponent++;
             }
             if (exponent < text.length() && isDigit(text.charAt(exponent))) {
-                at = DateReader.digits(text, exponent);
+                at = Ascii.skipDigits(text, exponent);
             }
         }
         return at;
