@@ -4,8 +4,6 @@ import dev.mainstay.consensus.EntryCodec;
 import dev.mainstay.consensus.LogCondition;
 import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.consensus.LogPosition;
-import dev.mainstay.consensus.Member;
-import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.StateMachine;
 import dev.mainstay.consensus.ThreadPriority;
 import dev.mainstay.consensus.WaitingEntries;
@@ -23,7 +21,6 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.Message;
-import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -39,71 +36,12 @@ import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
 /// The state machine that Ratis calls. It passes committed entries to our [StateMachine] and Ratis'
-/// events to [Events]. Each [RatisServer] has its own. Apply and install run on Ratis' apply
-/// thread; [Events] names the other threads.
+/// events to [MemberEvents]. Each [RatisServer] has its own. Apply and install run on Ratis' apply
+/// thread; [MemberEvents] names the other threads.
 final class ApplyBridge extends BaseStateMachine {
 
-    /// Ratis' events, for the rest of this package. Unless a method says otherwise, it is called
-    /// with the server lock held and must return at once.
-    interface Events {
-
-        /// Is called on the starting thread, before the log is opened.
-        void opening() throws IOException;
-
-        /// Reports that the request's entry has its index in the log.
-        void appended(RaftClientRequest request);
-
-        /// Reports that the request's entry is committed and is applied next. Apply thread, no
-        /// lock.
-        void committed(RaftClientRequest request);
-
-        /// Reports any entry before its effects become visible. Apply thread, no lock.
-        void applying(LogPosition at);
-
-        /// Reports that the request's entry was applied. Apply thread, no lock.
-        void applied(RaftClientRequest request);
-
-        /// Reports any applied entry. Apply thread, no lock.
-        ///
-        /// @param bytes 0 for one of Ratis' own entries
-        void entryApplied(int bytes);
-
-        void leaderChanged(@Nullable MemberId leader) throws IOException;
-
-        /// Apply thread, no lock.
-        void leadershipReady(long term);
-
-        void leadershipLost();
-
-        /// @param entry a configuration entry
-        void membershipChanged(LogEntryProto entry);
-
-        /// Requests a checkpoint, because the leader's log starts at `first`.
-        CompletableFuture<TermIndex> install(Member leader, TermIndex first);
-
-        /// Reports that Ratis begins to install the checkpoint that [#install] delivered.
-        void installing();
-
-        /// Reports that the adopted checkpoint is now the running state.
-        void installed();
-
-        /// Returns whether a checkpoint is adopted but not yet installed. Nothing may be purged
-        /// then.
-        boolean isInstallDue();
-
-        /// See [AdoptedIndex].
-        LogIndex adoptedIndex() throws IOException;
-
-        /// Reports a fatal error, on any thread.
-        void failed(String reason, @Nullable Throwable cause);
-
-        /// Reports that Ratis closed this member. `byElection` means that an election found it to
-        /// be no member.
-        void closed(boolean byElection);
-    }
-
     private final StateMachine machine;
-    private final Events events;
+    private final MemberEvents events;
     private final ApplyTimer timer = new ApplyTimer(System::nanoTime);
     private final FlowControl flowControl = new FlowControl(System::nanoTime);
 
@@ -127,7 +65,7 @@ final class ApplyBridge extends BaseStateMachine {
     private boolean readyIsDue;
     private WaitingEntries waiting = _ -> null;
 
-    ApplyBridge(StateMachine machine, Events events) {
+    ApplyBridge(StateMachine machine, MemberEvents events) {
         this.machine = machine;
         this.events = events;
     }

@@ -5,9 +5,9 @@ import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Carries out the actions that [HealthMonitor] requests. Thread-safe; slow actions run on a
-/// worker.
-final class HealthActions implements HealthMonitor.Actions {
+/// Carries out the actions that [HealthMonitor] requests. Thread-safe. Each call returns at once,
+/// because slow actions run on a worker.
+final class HealthActions {
 
     private static final Logger LOG = LoggerFactory.getLogger(HealthActions.class);
 
@@ -30,8 +30,10 @@ final class HealthActions implements HealthMonitor.Actions {
         this.workers = workers;
     }
 
-    @Override
-    public void shortenLog(boolean mayWrite) {
+    /// Purges the log as far as the durable state covers it.
+    ///
+    /// @param mayWrite whether there is space to flush the state first
+    void shortenLog(boolean mayWrite) {
         if (mayWrite) {
             checkpoints.start();
         } else {
@@ -39,18 +41,17 @@ final class HealthActions implements HealthMonitor.Actions {
         }
     }
 
-    @Override
-    public void setCompactionSpace(long bytes) {
+    /// Sets how much space compactions may use temporarily.
+    void setCompactionSpace(long bytes) {
         plan.machine().setCompactionSpace(bytes);
     }
 
-    @Override
-    public void stepDown(String why) {
+    /// Gives up leadership, if this member leads, without choosing a successor.
+    void stepDown(String why) {
         workers.execute(() -> tryToStepDown(why));
     }
 
-    @Override
-    public void failed(String reason) {
+    void failed(String reason) {
         host.failed(reason, null);
     }
 

@@ -34,29 +34,12 @@ final class HealthMonitor implements AutoCloseable {
     private static final Duration NEVER = Duration.ofDays(10_000);
     private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /// The reactions to bad health. Each call returns at once.
-    interface Actions {
-
-        /// Purges the log as far as the durable state covers it.
-        ///
-        /// @param mayWrite whether there is space to flush the state first
-        void shortenLog(boolean mayWrite);
-
-        /// Sets how much space compactions may use temporarily.
-        void setCompactionSpace(long bytes);
-
-        /// Gives up leadership, if this member leads, without choosing a successor.
-        void stepDown(String why);
-
-        void failed(String reason);
-    }
-
     private final Supplier<@Nullable RatisServer> current;
     private final TestHooks.Disk disk;
     private final Path directory;
     private final long reserveBytes;
     private final Ballast ballast;
-    private final Actions actions;
+    private final HealthActions actions;
     private final GroupChanges.Followers followers;
     private final SyncProbe syncs;
     private final StallDetector stall;
@@ -89,7 +72,7 @@ final class HealthMonitor implements AutoCloseable {
             TestHooks.Disk disk,
             LogSettings settings,
             GroupChanges.Followers followers,
-            Actions actions) {
+            HealthActions actions) {
         this.followers = followers;
         this.current = current;
         this.disk = disk;

@@ -42,8 +42,10 @@ import org.jspecify.annotations.Nullable;
 /// Dispatches Ratis' events to this member's components. It is called on Ratis' threads, some of
 /// which hold Ratis' locks. The [LogListener] is notified in order on a dedicated thread, except
 /// that a failure is reported at once.
-final class MemberEvents
-        implements ApplyBridge.Events, MainstayRpc.Hooks, GroupChanges.Followers, AutoCloseable {
+///
+/// Unless it says otherwise, a method for [ApplyBridge] is called with the server lock held and
+/// must return at once.
+final class MemberEvents implements MainstayRpc.Hooks, GroupChanges.Followers, AutoCloseable {
 
     private static final Duration COMMIT_AWAITED = Duration.ofMillis(20);
 
@@ -59,7 +61,7 @@ final class MemberEvents
         /// See [MainstayRpc.Hooks#makeRoom].
         void makeRoom();
 
-        /// See [ApplyBridge.Events#applying].
+        /// See [MemberEvents#applying].
         void applying(LogPosition at);
 
         ReadLeases leases();
@@ -150,8 +152,8 @@ final class MemberEvents
         return plan.identity().currentDirectory();
     }
 
-    @Override
-    public void opening() throws IOException {
+    /// Is called on the starting thread, before the log is opened.
+    void opening() throws IOException {
         // A restarted server replays configurations that are older than those seen before.
         wasMember = false;
         installs.awaitAdoption();
@@ -163,33 +165,35 @@ final class MemberEvents
         configuration.save();
     }
 
-    @Override
-    public LogIndex adoptedIndex() throws IOException {
+    /// See [AdoptedIndex].
+    LogIndex adoptedIndex() throws IOException {
         return AdoptedIndex.in(plan.settings().directory()).read();
     }
 
-    @Override
-    public void appended(RaftClientRequest request) {
+    /// Reports that the request's entry has its index in the log.
+    void appended(RaftClientRequest request) {
         proposals.appended(request);
     }
 
-    @Override
-    public void committed(RaftClientRequest request) {
+    /// Reports that the request's entry is committed and is applied next. Apply thread, no lock.
+    void committed(RaftClientRequest request) {
         proposals.committed(request);
     }
 
-    @Override
-    public void applying(LogPosition at) {
+    /// Reports any entry before its effects become visible. Apply thread, no lock.
+    void applying(LogPosition at) {
         host.applying(at);
     }
 
-    @Override
-    public void applied(RaftClientRequest request) {
+    /// Reports that the request's entry was applied. Apply thread, no lock.
+    void applied(RaftClientRequest request) {
         proposals.applied(request);
     }
 
-    @Override
-    public void entryApplied(int bytes) {
+    /// Reports any applied entry. Apply thread, no lock.
+    ///
+    /// @param bytes 0 for one of Ratis' own entries
+    void entryApplied(int bytes) {
         checkpoints.applied(bytes);
     }
 
@@ -369,8 +373,7 @@ final class MemberEvents
         return electionsWon.get();
     }
 
-    @Override
-    public void leaderChanged(@Nullable MemberId leader) throws IOException {
+    void leaderChanged(@Nullable MemberId leader) throws IOException {
         if (self.equals(leader)) {
             // Make the candidate's own vote durable before it sends anything as the leader.
             voted();
@@ -385,8 +388,8 @@ final class MemberEvents
         notifyListener(() -> listener.leaderChanged(leader, term));
     }
 
-    @Override
-    public void leadershipReady(long term) {
+    /// Apply thread, no lock.
+    void leadershipReady(long term) {
         // The election can finish before the server's start has returned, and the listener needs
         // the started server.
         notifyListener(() -> {
@@ -396,16 +399,15 @@ final class MemberEvents
         });
     }
 
-    @Override
-    public void leadershipLost() {
+    void leadershipLost() {
         notifyListener(() -> {
             rounds.leadershipLost();
             listener.leadershipLost();
         });
     }
 
-    @Override
-    public void membershipChanged(LogEntryProto entry) {
+    /// @param entry a configuration entry
+    void membershipChanged(LogEntryProto entry) {
         keepConfiguration(entry);
         var membership = RatisTypes.membership(entry.getConfigurationEntry());
         boolean isMember = membership.find(self).isPresent();
@@ -455,8 +457,8 @@ final class MemberEvents
         return isRemoved.get();
     }
 
-    @Override
-    public CompletableFuture<TermIndex> install(Member leader, TermIndex first) {
+    /// Requests a checkpoint, because the leader's log starts at `first`.
+    CompletableFuture<TermIndex> install(Member leader, TermIndex first) {
         if (leaderRequests.isContradicted()) {
             return CompletableFuture.failedFuture(
                     new IOException("this member has commits that the leader's state lacks"));
@@ -469,29 +471,30 @@ final class MemberEvents
         return installs.isFailing();
     }
 
-    @Override
-    public void installing() {
+    /// Reports that Ratis begins to install the checkpoint that [#install] delivered.
+    void installing() {
         installs.pickedUp();
     }
 
-    @Override
-    public void installed() {
+    /// Reports that the adopted checkpoint is now the running state.
+    void installed() {
         installs.installed();
         leaderRequests.installed();
     }
 
-    @Override
-    public boolean isInstallDue() {
+    /// Returns whether a checkpoint is adopted but not yet installed. Nothing may be purged then.
+    boolean isInstallDue() {
         return installs.isDue();
     }
 
-    @Override
-    public void failed(String reason, @Nullable Throwable cause) {
+    /// Reports a fatal error, on any thread.
+    void failed(String reason, @Nullable Throwable cause) {
         host.failed(reason, cause);
     }
 
-    @Override
-    public void closed(boolean byElection) {
+    /// Reports that Ratis closed this member. `byElection` means that an election found it to be no
+    /// member.
+    void closed(boolean byElection) {
         var server = host.current();
         if (server == null || server.isClosing()) {
             return;

@@ -120,7 +120,7 @@ final class Proposals implements GroupCommit.Appender {
                 .build();
     }
 
-    /// See [ApplyBridge.Events#appended].
+    /// See [MemberEvents#appended].
     void appended(RaftClientRequest request) {
         var proposal = pending.get(request.getCallId());
         if (proposal != null) {
@@ -129,7 +129,7 @@ final class Proposals implements GroupCommit.Appender {
         }
     }
 
-    /// See [ApplyBridge.Events#committed].
+    /// See [MemberEvents#committed].
     void committed(RaftClientRequest request) {
         var proposal = pending.get(request.getCallId());
         if (proposal != null) {
@@ -137,8 +137,8 @@ final class Proposals implements GroupCommit.Appender {
         }
     }
 
-    /// See [ApplyBridge.Events#applied]. Ratis' own success reply may never come, because a leader
-    /// that steps down fails even applied entries.
+    /// See [MemberEvents#applied]. Ratis' own success reply may never come, because a leader that
+    /// steps down fails even applied entries.
     void applied(RaftClientRequest request) {
         var proposal = pending.remove(request.getCallId());
         if (proposal != null) {

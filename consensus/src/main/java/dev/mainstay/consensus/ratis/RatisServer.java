@@ -144,7 +144,7 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
     }
 
     /// Starts a server, and returns once the member takes part in the group or waits to be added.
-    static RatisServer start(Plan plan, ApplyBridge.Events events, MainstayRpc.Hooks hooks)
+    static RatisServer start(Plan plan, MemberEvents events, MainstayRpc.Hooks hooks)
             throws CannotStartException {
         RatisThreads.preventExit();
         RaftServer server = null;
@@ -181,7 +181,7 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
     private static RaftServer build(
             Plan plan,
             List<RaftPeer> first,
-            ApplyBridge.Events events,
+            MemberEvents events,
             MainstayRpc.Hooks hooks,
             RatisThreads threads)
             throws IOException {

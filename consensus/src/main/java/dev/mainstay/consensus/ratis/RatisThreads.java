@@ -14,12 +14,12 @@ final class RatisThreads extends ThreadGroup {
 
     private static final Logger LOG = LoggerFactory.getLogger(RatisThreads.class);
 
-    private final ApplyBridge.Events events;
+    private final MemberEvents events;
 
     /// Null until the server has started. Written by the starting thread.
     private volatile RaftServer.@Nullable Division division;
 
-    RatisThreads(ApplyBridge.Events events) {
+    RatisThreads(MemberEvents events) {
         super("raft");
         this.events = events;
     }

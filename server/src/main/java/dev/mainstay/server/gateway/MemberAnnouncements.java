@@ -28,7 +28,6 @@ public final class MemberAnnouncements {
 
     public static final String PREFIX = "member.";
 
-
     private final Supplier<Store> store;
     private final SettingWrites settings;
 

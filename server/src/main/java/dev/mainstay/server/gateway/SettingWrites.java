@@ -11,10 +11,10 @@ import java.util.concurrent.ArrayBlockingQueue;
 import org.jspecify.annotations.Nullable;
 
 /// Changes replicated settings, and blocks until the change is applied on this node.
-public record SettingWrites(Gateway gateway, Duration timeout)
- {
+public record SettingWrites(Gateway gateway, Duration timeout) {
 
-    public void put(String name, byte @Nullable [] value) throws LogOperationException, InterruptedException {
+    public void put(String name, byte @Nullable [] value)
+            throws LogOperationException, InterruptedException {
         put(name, value, null);
     }
 

@@ -1,11 +1,11 @@
 package dev.mainstay.server.peer;
 
-import io.grpc.MethodDescriptor.MethodType;
 import dev.mainstay.server.gateway.ClusterClock;
 import dev.mainstay.server.gateway.ClusterClock.Reading;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -30,7 +30,12 @@ public final class ClockRpc {
     private static final String SERVICE = "mainstay.peer.Clock";
 
     private static final MethodDescriptor<ReportRequest, Reading> READ =
-            Rpcs.method(SERVICE, "Read", MethodType.UNARY, ProtoUtils.marshaller(ReportRequest.getDefaultInstance()), new ReadingMarshaller());
+            Rpcs.method(
+                    SERVICE,
+                    "Read",
+                    MethodType.UNARY,
+                    ProtoUtils.marshaller(ReportRequest.getDefaultInstance()),
+                    new ReadingMarshaller());
 
     private ClockRpc() {}
 

@@ -1,10 +1,10 @@
 package dev.mainstay.server.cli.local;
 
-import dev.mainstay.consensus.DurableFiles;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonParseException;
 import com.google.gson.annotations.SerializedName;
+import dev.mainstay.consensus.DurableFiles;
 import dev.mainstay.server.cli.start.DirectoryLock;
 import dev.mainstay.server.cli.terminal.CommandFailure;
 import dev.mainstay.server.config.BadConfig;
@@ -13,12 +13,9 @@ import dev.mainstay.server.config.ConfigLoader;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.config.TextFile;
 import java.io.IOException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -153,5 +150,4 @@ public record ClusterFolder(Path path) {
     void delete() throws IOException {
         DurableFiles.deleteTree(path);
     }
-
 }

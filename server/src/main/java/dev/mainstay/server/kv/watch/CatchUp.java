@@ -16,26 +16,6 @@ import java.util.concurrent.RejectedExecutionException;
 /// of its steps: a watch becomes synced when its [Watcher#next] is beyond the dispatched revision.
 final class CatchUp {
 
-    /// The dispatcher's operations that catching up needs.
-    interface Host {
-
-        /// Returns the revision up to which synced watches have all their events.
-        long dispatched();
-
-        /// Puts a revision's events into the outbox. If they do not fit, parks the watch and
-        /// returns false.
-        boolean deliver(Watcher watcher, long revision, List<WatchEvent> events);
-
-        void join(Watcher watcher);
-
-        void compacted(Watcher watcher, long floor);
-
-        /// Ends the watch's stream, because the feed could not be read.
-        void broken(Watcher watcher);
-
-        void post(Runnable work);
-    }
-
     private static final int GROUP_WATCHES_MAX = 512;
 
     /// Watches within this many revisions of each other share a group.
@@ -46,15 +26,15 @@ final class CatchUp {
     private static final long INLINE_REVISIONS = 4096;
 
     private final Gateway gateway;
-    private final Host host;
+    private final WatchDispatcher dispatcher;
     private final int groupsMax;
     private final ArrayDeque<Watcher> waiting = new ArrayDeque<>();
     private int groups;
     private boolean isStopped;
 
-    CatchUp(Gateway gateway, Host host, int groupsMax) {
+    CatchUp(Gateway gateway, WatchDispatcher dispatcher, int groupsMax) {
         this.gateway = gateway;
-        this.host = host;
+        this.dispatcher = dispatcher;
         this.groupsMax = groupsMax;
     }
 
@@ -103,7 +83,7 @@ final class CatchUp {
     /// Continues reading, on this thread if little is left, else on a storage thread.
     private void advance(CatchUpGroup group) {
         while (isAlive(group)) {
-            if (!group.isInMemory() || host.dispatched() - group.end() > INLINE_REVISIONS) {
+            if (!group.isInMemory() || dispatcher.dispatched() - group.end() > INLINE_REVISIONS) {
                 readElsewhere(group);
                 return;
             }
@@ -135,7 +115,7 @@ final class CatchUp {
         } finally {
             // Post even after a failure, or the dispatcher would wait for this group for ever.
             var handling = result;
-            host.post(() -> {
+            dispatcher.post(() -> {
                 handling.run();
                 advance(group);
             });
@@ -147,7 +127,7 @@ final class CatchUp {
             var watcher = portion.watcher();
             // A watch that an earlier portion has parked must not get a later portion.
             if (watcher.state == State.BEHIND
-                    && !host.deliver(watcher, portion.revision(), portion.events())) {
+                    && !dispatcher.deliver(watcher, portion.revision(), portion.events())) {
                 group.remove(watcher);
             }
         }
@@ -157,9 +137,9 @@ final class CatchUp {
                 continue;
             }
             watcher.next = Math.max(watcher.next, slice.end() + 1);
-            if (watcher.next > host.dispatched()) {
+            if (watcher.next > dispatcher.dispatched()) {
                 group.remove(watcher);
-                host.join(watcher);
+                dispatcher.join(watcher);
             }
         }
     }
@@ -171,7 +151,7 @@ final class CatchUp {
                 continue;
             }
             if (watcher.next < floor) {
-                host.compacted(watcher, floor);
+                dispatcher.compacted(watcher, floor);
             } else {
                 add(watcher);
             }
@@ -181,7 +161,7 @@ final class CatchUp {
     private void broken(CatchUpGroup group) {
         for (var watcher : List.copyOf(group.watchers())) {
             group.remove(watcher);
-            host.broken(watcher);
+            dispatcher.broken(watcher);
         }
     }
 

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// - Every event of a synced watch up to [#dispatched] is in its outbox or was sent.
 /// - The inbox is bounded by its producers: one request per stream, one slice per catch-up group,
 ///   and one [#relieved] call per stream.
-final class WatchDispatcher implements Runnable, Feed.Listener, CatchUp.Host {
+final class WatchDispatcher implements Runnable, Feed.Listener {
 
     static final String NO_LEADER = "etcdserver: no leader";
 
@@ -103,8 +103,7 @@ final class WatchDispatcher implements Runnable, Feed.Listener, CatchUp.Host {
         }
     }
 
-    @Override
-    public void post(Runnable work) {
+    void post(Runnable work) {
         inbox.add(work);
         LockSupport.unpark(thread);
     }
@@ -215,13 +214,14 @@ final class WatchDispatcher implements Runnable, Feed.Listener, CatchUp.Host {
         cursor = feed.open(revision);
     }
 
-    @Override
-    public long dispatched() {
+    /// Returns the revision up to which synced watches have all their events.
+    long dispatched() {
         return dispatched;
     }
 
-    @Override
-    public boolean deliver(Watcher watcher, long revision, List<WatchEvent> events) {
+    /// Puts a revision's events into the outbox. If they do not fit, parks the watch and returns
+    /// false.
+    boolean deliver(Watcher watcher, long revision, List<WatchEvent> events) {
         var stream = watcher.stream();
         toWake.add(stream);
         if (stream.outbox().offer(watcher, revision, events)) {
@@ -235,8 +235,7 @@ final class WatchDispatcher implements Runnable, Feed.Listener, CatchUp.Host {
         return false;
     }
 
-    @Override
-    public void join(Watcher watcher) {
+    void join(Watcher watcher) {
         watcher.state = State.SYNCED;
         // The watch may be ahead of the dispatcher, and must get no progress notice for an earlier
         // revision.
@@ -244,8 +243,7 @@ final class WatchDispatcher implements Runnable, Feed.Listener, CatchUp.Host {
         synced.add(watcher);
     }
 
-    @Override
-    public void compacted(Watcher watcher, long floor) {
+    void compacted(Watcher watcher, long floor) {
         compacted(watcher, floor, "");
     }
 
@@ -254,8 +252,8 @@ final class WatchDispatcher implements Runnable, Feed.Listener, CatchUp.Host {
         put(watcher.stream(), responses.compacted(watcher.id(), floor, reason));
     }
 
-    @Override
-    public void broken(Watcher watcher) {
+    /// Ends the watch's stream, because the feed could not be read.
+    void broken(Watcher watcher) {
         end(watcher.stream(), unavailable(STOPPED));
     }
 

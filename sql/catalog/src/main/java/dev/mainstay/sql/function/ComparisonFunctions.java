@@ -50,7 +50,8 @@ public final class ComparisonFunctions {
             builtins.two(type + "eq", (_, a, b) -> int8(a) == unsigned(b))
                     .two(type + "neq", (_, a, b) -> int8(a) != unsigned(b));
         }
-        add(builtins, "record_image_", "", "btrecordimagecmp", ComparisonFunctions::compareImages); builtins.two("booland_statefunc", (_, a, b) -> bool(a) && bool(b))
+        add(builtins, "record_image_", "", "btrecordimagecmp", ComparisonFunctions::compareImages);
+        builtins.two("booland_statefunc", (_, a, b) -> bool(a) && bool(b))
                 .two("boolor_statefunc", (_, a, b) -> bool(a) || bool(b));
     }
 

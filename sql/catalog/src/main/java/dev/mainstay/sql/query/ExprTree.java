@@ -88,7 +88,7 @@ public final class ExprTree {
                 e.arguments().forEach(to);
                 visit(e.alternative() == null ? null : e.alternative().hashed(), to);
             }
-                        case Expr.Case e -> {
+            case Expr.Case e -> {
                 visit(e.operand(), to);
                 for (var when : e.whens()) {
                     to.accept(when.condition());
@@ -116,11 +116,13 @@ public final class ExprTree {
         }
     }
 
-
     /// Lets a cancel request end a walk at each node.
-private static Expr uninterrupted(Expr node) { Interrupts.check(); return node; }
+    private static Expr uninterrupted(Expr node) {
+        Interrupts.check();
+        return node;
+    }
 
-private static void visit(@Nullable Expr expression, Consumer<Expr> to) {
+    private static void visit(@Nullable Expr expression, Consumer<Expr> to) {
         if (expression != null) {
             to.accept(expression);
         }
@@ -138,7 +140,7 @@ private static void visit(@Nullable Expr expression, Consumer<Expr> to) {
                     Expr.Default _,
                     Expr.Slot _ ->
                     expression;
-                        case Expr.FunctionCall e -> e.withArguments(map(e.arguments(), by));
+            case Expr.FunctionCall e -> e.withArguments(map(e.arguments(), by));
             case Expr.OperatorCall e -> e.withArguments(map(e.arguments(), by));
             case Expr.ScalarArrayCall e ->
                     new Expr.ScalarArrayCall(
@@ -190,7 +192,7 @@ private static void visit(@Nullable Expr expression, Consumer<Expr> to) {
             case Expr.FieldStore e ->
                     new Expr.FieldStore(
                             by.apply(e.row()), map(e.values(), by), e.attributes(), e.type());
-                        case Expr.NullTest e ->
+            case Expr.NullTest e ->
                     new Expr.NullTest(by.apply(e.argument()), e.isNot(), e.isRow(), e.location());
             case Expr.BooleanTest e ->
                     new Expr.BooleanTest(
@@ -218,8 +220,6 @@ private static void visit(@Nullable Expr expression, Consumer<Expr> to) {
                             by.apply(e.argument()), e.type(), e.typmod(), e.form(), e.location());
         };
     }
-
-
 
     private static Expr aggregate(Expr.AggregateCall e, UnaryOperator<Expr> by) {
         return new Expr.AggregateCall(

@@ -76,7 +76,6 @@ public interface ReplicationSlots {
     /// Creates a slot at the position of another, and returns that position.
     long copy(String original, Definition copy);
 
-
     /// Advances a slot, at most to the end of the log, and returns its new LSN.
     long advance(String name, long lsn);
 

@@ -221,7 +221,7 @@ public final class SessionSlots implements ReplicationSlots {
     }
 
     /// Changes the options of a logical slot; null keeps an option.
-void alter(String name, @Nullable Boolean isTwoPhase, @Nullable Boolean isFailover) {
+    void alter(String name, @Nullable Boolean isTwoPhase, @Nullable Boolean isFailover) {
         var _ =
                 using(
                         name,

@@ -163,7 +163,10 @@ final class ConstraintParser {
             t.expect(INDEX, TABLESPACE);
             space = DefinitionParser.tablespace(t);
         }
-        var where = type == ConstrType.EXCLUSION && t.accept(WHERE) ? ExpressionParser.inParentheses(t) : null;
+        var where =
+                type == ConstrType.EXCLUSION && t.accept(WHERE)
+                        ? ExpressionParser.inParentheses(t)
+                        : null;
         return new Constraint(
                 type,
                 name,

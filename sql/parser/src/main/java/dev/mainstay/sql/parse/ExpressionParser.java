@@ -261,6 +261,11 @@ final class ExpressionParser {
         return climb(t, level, isRestricted);
     }
 
-/// Parses an expression in parentheses that belong to a clause, as in `CHECK (…)`.
-static Expression inParentheses(Tokens t) { t.expect(LPAREN); var value = any(t); t.expect(RPAREN); return value; }
+    /// Parses an expression in parentheses that belong to a clause, as in `CHECK (…)`.
+    static Expression inParentheses(Tokens t) {
+        t.expect(LPAREN);
+        var value = any(t);
+        t.expect(RPAREN);
+        return value;
+    }
 }

@@ -6,11 +6,9 @@ import static dev.mainstay.sql.parse.Token.EXISTS;
 import static dev.mainstay.sql.parse.Token.FOR;
 import static dev.mainstay.sql.parse.Token.IDENT;
 import static dev.mainstay.sql.parse.Token.IF;
-import static dev.mainstay.sql.parse.Token.LPAREN;
 import static dev.mainstay.sql.parse.Token.ON;
 import static dev.mainstay.sql.parse.Token.POLICY;
 import static dev.mainstay.sql.parse.Token.RENAME;
-import static dev.mainstay.sql.parse.Token.RPAREN;
 import static dev.mainstay.sql.parse.Token.TO;
 import static dev.mainstay.sql.parse.Token.USING;
 import static dev.mainstay.sql.parse.Token.WITH;
@@ -98,5 +96,4 @@ final class PolicyParser {
         t.expect(CHECK);
         return ExpressionParser.inParentheses(t);
     }
-
 }

@@ -175,7 +175,9 @@ final class QueryCollations {
 
     private BoundOperation bind(Query.SetOperation operation) {
         if (!(operation instanceof Query.SetOperation.Node node)) {
-            var operand = (RangeEntry.Subquery) query.range.get(SetOperationAnalyzer.leftmost(operation) - 1);
+            var operand =
+                    (RangeEntry.Subquery)
+                            query.range.get(SetOperationAnalyzer.leftmost(operation) - 1);
             return new BoundOperation(operation, below(operand.query()).bindOperand());
         }
         var left = bind(node.left());
@@ -224,7 +226,6 @@ final class QueryCollations {
     DerivedCollation ofType(int type) {
         return DerivedCollation.implicit(type, collations.ofType(type), 0);
     }
-
 
     DerivedCollation of(Expr.Var column) {
         var columns =

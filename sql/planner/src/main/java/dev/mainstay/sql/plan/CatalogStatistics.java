@@ -166,7 +166,13 @@ public final class CatalogStatistics implements Statistics {
 
     private @Nullable Column read(TableStatistics.Column column, int type, Collator collator) {
         try {
-            return new Column(column.nullFraction(), column.distinct(), values(column.common(), type), column.frequencies(), values(column.histogram(), type), collator);
+            return new Column(
+                    column.nullFraction(),
+                    column.distinct(),
+                    values(column.common(), type),
+                    column.frequencies(),
+                    values(column.histogram(), type),
+                    collator);
         } catch (SqlException _) {
             // The column's type has changed since ANALYZE.
             return null;
@@ -186,6 +192,12 @@ public final class CatalogStatistics implements Statistics {
 
     /// Converts the numbers of entries to shares of the rows.
     private Column tokens(TableStatistics.Column found, long rows) {
-        return new Column(0, found.distinct(), values(found.common(), Oids.BYTEA), found.frequencies().stream().map(entries -> entries / Math.max(1, rows)).toList(), values(found.histogram(), Oids.BYTEA), Collator.C);
+        return new Column(
+                0,
+                found.distinct(),
+                values(found.common(), Oids.BYTEA),
+                found.frequencies().stream().map(entries -> entries / Math.max(1, rows)).toList(),
+                values(found.histogram(), Oids.BYTEA),
+                Collator.C);
     }
 }

@@ -103,7 +103,8 @@ final class PartitionMatcher {
     private @Nullable IndexCondition test(Expr condition, int part) {
         return switch (condition) {
             case Expr _ when isPart(condition, part) -> IndexMatcher.truth(true);
-            case Expr.Bool not when isPart(not.arguments().getFirst(), part) -> IndexMatcher.truth(false);
+            case Expr.Bool not when isPart(not.arguments().getFirst(), part) ->
+                    IndexMatcher.truth(false);
             case Expr.BooleanTest test when isPart(test.argument(), part) -> {
                 var value = test.value();
                 if (value == null) {
@@ -128,7 +129,6 @@ final class PartitionMatcher {
             default -> null;
         };
     }
-
 
     private @Nullable IndexCondition comparison(int operator, Expr value, boolean isAny, int part) {
         int strategy = OperatorFamilies.strategy(operator, family(part));

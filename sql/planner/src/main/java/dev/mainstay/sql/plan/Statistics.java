@@ -68,5 +68,11 @@ public interface Statistics {
     /// @param common the most common values, with their `frequencies` among all rows
     /// @param histogram ascending bounds that divide the other values into equally large buckets
     /// @param collator the order of the values
-    record Column(double nullFraction, double distinct, List<Object> common, List<Double> frequencies, List<Object> histogram, Collator collator) {}
+    record Column(
+            double nullFraction,
+            double distinct,
+            List<Object> common,
+            List<Double> frequencies,
+            List<Object> histogram,
+            Collator collator) {}
 }

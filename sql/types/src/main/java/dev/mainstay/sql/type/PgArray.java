@@ -1,8 +1,8 @@
 package dev.mainstay.sql.type;
 
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.ValueErrors;
-import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.statemachine.tuning.Thresholds;
 import java.util.Arrays;
 import java.util.function.UnaryOperator;
@@ -153,9 +153,16 @@ public final class PgArray {
         }
     }
 
-/// Throws 2202E unless the array is `{key, value, …}` or `{{key, value}, …}`.
-public void checkPairs() {
-if (dimensions() > 2) { throw ValueErrors.wrongSubscriptCount(); }
-if (dimensions() == 2 && lengths[1] != 2) { throw SqlErrors.arraySubscript("array must have two columns"); }
-if (elements.length % 2 != 0) { throw SqlErrors.arraySubscript("array must have even number of elements"); } }
+    /// Throws 2202E unless the array is `{key, value, …}` or `{{key, value}, …}`.
+    public void checkPairs() {
+        if (dimensions() > 2) {
+            throw ValueErrors.wrongSubscriptCount();
+        }
+        if (dimensions() == 2 && lengths[1] != 2) {
+            throw SqlErrors.arraySubscript("array must have two columns");
+        }
+        if (elements.length % 2 != 0) {
+            throw SqlErrors.arraySubscript("array must have even number of elements");
+        }
+    }
 }

@@ -1,11 +1,11 @@
 package dev.mainstay.sql.function.network;
 
 import static dev.mainstay.sql.function.StrictArguments.int8;
-import dev.mainstay.sql.type.MacCodec;
 
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.ComparisonFunctions;
+import dev.mainstay.sql.type.MacCodec;
 
 /// The functions of macaddr and macaddr8.
 final class HardwareAddresses {
@@ -36,7 +36,6 @@ final class HardwareAddresses {
                 .two(type + "_and", (_, a, b) -> int8(a) & int8(b))
                 .two(type + "_or", (_, a, b) -> int8(a) | int8(b));
     }
-
 
     private static long narrow(long eight) {
         if ((eight & 0xFFFFL << 24) != MIDDLE) {

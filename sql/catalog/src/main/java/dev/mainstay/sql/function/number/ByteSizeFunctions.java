@@ -81,7 +81,6 @@ public final class ByteSizeFunctions {
         return end;
     }
 
-
     private static long factor(String unit, String text) {
         return switch (unit.toLowerCase(Locale.ROOT)) {
             case "", "bytes", "b" -> 1;

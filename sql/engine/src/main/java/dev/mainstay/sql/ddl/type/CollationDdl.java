@@ -1,6 +1,5 @@
 package dev.mainstay.sql.ddl.type;
 
-import dev.mainstay.sql.type.BooleanOption;
 import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.ObjectStmt;
 import dev.mainstay.sql.ast.TypeName;
@@ -18,10 +17,10 @@ import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.error.StatementErrors;
+import dev.mainstay.sql.type.BooleanOption;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -139,7 +138,9 @@ public final class CollationDdl {
                         ? BuiltinLocales.canonical(locale(options, "locale"))
                         : locale(options, isIcu ? "locale" : "lc_collate");
         var ctype = isIcu || isBuiltin ? "" : locale(options, "lc_ctype");
-        var deterministic = options.get("deterministic"); boolean isDeterministic = deterministic == null || BooleanOption.isOn("deterministic", deterministic.text());
+        var deterministic = options.get("deterministic");
+        boolean isDeterministic =
+                deterministic == null || BooleanOption.isOn("deterministic", deterministic.text());
         if (!isIcu) {
             checkLibc(isBuiltin ? List.of() : List.of(locale, ctype), isDeterministic);
         }
@@ -187,7 +188,6 @@ public final class CollationDdl {
     private static String text(DefElem option) {
         return DefinitionOptions.value(option).text();
     }
-
 
     private Collation get(List<String> name) {
         return CollationCatalog.of(ddl.view()).get(ColumnTypes.findCollation(ddl, name, 0));

@@ -63,7 +63,7 @@ public final class Executor {
             case Plan.ProjectSet project -> new ProjectSetRows(project, execution);
             case Plan.OneTimeFilter gate -> new OneTimeFilterRows(gate, execution);
             case Plan.Filter filter -> new FilterRows(filter, execution);
-                        case Plan.NestedLoop loop when OuterLoopRows.isFor(loop.kind()) ->
+            case Plan.NestedLoop loop when OuterLoopRows.isFor(loop.kind()) ->
                     new OuterLoopRows(loop, execution);
             case Plan.NestedLoop loop -> new NestedLoopRows(loop, execution);
             case Plan.HashJoin join -> new HashJoinRows(join, null, execution);
@@ -93,7 +93,6 @@ public final class Executor {
             case Plan.Materialize keep -> new MaterializeRows(keep, execution);
         };
     }
-
 
     private static List<Rows> open(List<Plan> plans, Execution execution) {
         var opened = new ArrayList<Rows>(plans.size());

@@ -148,7 +148,6 @@ final class ExplainNodeBuilder {
         }
     }
 
-
     private static ExplainNode named(String title, Plan plan, String name) {
         var node = new ExplainNode(title, plan).kind("Node Type", title).kind("Alias", name);
         node.scanned = " on " + ExplainColumns.quoted(name);
@@ -383,7 +382,7 @@ final class ExplainNodeBuilder {
         return switch (plan) {
             case Plan.Project p -> projected(p);
             case Plan.Filter p -> filtered(p);
-                        case Plan.SeqScan p ->
+            case Plan.SeqScan p ->
                     on(new ExplainNode("Seq Scan", p), p.table(), p.alias(), p, p.filter())
                             .kind("Node Type", "Seq Scan");
             case Plan.IndexScan p -> TidLookup.is(p) ? tid(p) : index(p);

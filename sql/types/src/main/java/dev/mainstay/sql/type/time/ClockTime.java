@@ -1,6 +1,7 @@
 package dev.mainstay.sql.type.time;
 
 import static dev.mainstay.sql.type.time.DateReader.integer;
+
 import dev.mainstay.sql.type.Ascii;
 
 /// A time written with colons. The caller checks the range of the hour.

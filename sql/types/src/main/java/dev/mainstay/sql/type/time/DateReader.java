@@ -2,9 +2,9 @@ package dev.mainstay.sql.type.time;
 
 import static dev.mainstay.sql.type.Ascii.isDigit;
 import static dev.mainstay.sql.type.Ascii.isLetter;
-import dev.mainstay.sql.type.Ascii;
 
 import dev.mainstay.sql.error.CheckedList;
+import dev.mainstay.sql.type.Ascii;
 import dev.mainstay.sql.type.Formats.DateOrder;
 import dev.mainstay.sql.type.calendar.Julian;
 
@@ -226,7 +226,6 @@ final class DateReader {
             throw DateTimeParseError.overflow();
         }
     }
-
 
     /// Parses a range that holds only digits. An empty range is 0.
     static int integer(String text, int from, int to) {

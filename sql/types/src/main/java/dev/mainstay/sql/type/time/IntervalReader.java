@@ -1,7 +1,6 @@
 package dev.mainstay.sql.type.time;
 
 import dev.mainstay.sql.type.Ascii;
-
 import dev.mainstay.sql.type.Formats.IntervalStyle;
 import dev.mainstay.sql.type.Interval;
 import dev.mainstay.sql.type.time.DateTimeKeywords.Role;

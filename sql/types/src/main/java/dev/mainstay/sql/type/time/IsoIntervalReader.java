@@ -1,7 +1,6 @@
 package dev.mainstay.sql.type.time;
 
 import dev.mainstay.sql.type.Ascii;
-
 import dev.mainstay.sql.type.time.DateTimeKeywords.Unit;
 
 /// Reads ISO 8601's intervals: `P1Y2M3DT4H5M6S`, `P0001-02-03T04:05:06` and `P00010203T040506`.

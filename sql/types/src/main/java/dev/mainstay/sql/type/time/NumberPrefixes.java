@@ -1,6 +1,7 @@
 package dev.mainstay.sql.type.time;
 
 import static dev.mainstay.sql.type.Ascii.isDigit;
+
 import dev.mainstay.sql.type.Ascii;
 
 /// Reads numbers inside a text the way C's library does.
