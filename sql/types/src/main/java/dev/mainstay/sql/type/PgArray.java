@@ -161,7 +161,7 @@ public final class PgArray {
         if (dimensions() == 2 && lengths[1] != 2) {
             throw SqlErrors.arraySubscript("array must have two columns");
         }
-        if (elements.length % 2 != 0) {
+        if (elements().length % 2 != 0) {
             throw SqlErrors.arraySubscript("array must have even number of elements");
         }
     }

@@ -121,7 +121,7 @@ final class DateTimeReader {
             return isDate ? reader.date(text, known) : zoneOrTimeWithZone(text);
         }
         if (prefix == Unit.JULIAN) {
-            int digits = digits(text, 0);
+            int digits = Ascii.skipDigits(text, 0);
             parts.date(integer(text, 0, digits));
             isJulian = true;
             secondsWest = offset(text.substring(digits));
@@ -212,7 +212,7 @@ final class DateTimeReader {
     private int labelled(String text) {
         var label = prefix;
         prefix = Unit.NONE;
-        int digits = digits(text, 0);
+        int digits = Ascii.skipDigits(text, 0);
         int value = integer(text, 0, digits);
         boolean hasFraction = digits < text.length();
         if (hasFraction && label != Unit.JULIAN && label != Unit.TIME && label != Unit.SECOND) {
@@ -438,17 +438,17 @@ final class DateTimeReader {
         if (text.isEmpty() || (text.charAt(0) != '+' && text.charAt(0) != '-')) {
             throw DateTimeParseError.format();
         }
-        int end = digits(text, 1);
+        int end = Ascii.skipDigits(text, 1);
         int hours = displacement(text, 1, end);
         int minutes = 0;
         int seconds = 0;
         if (end < text.length() && text.charAt(end) == ':') {
             int from = end + 1;
-            end = digits(text, from);
+            end = Ascii.skipDigits(text, from);
             minutes = displacement(text, from, end);
             if (end < text.length() && text.charAt(end) == ':') {
                 from = end + 1;
-                end = digits(text, from);
+                end = Ascii.skipDigits(text, from);
                 seconds = displacement(text, from, end);
             }
         } else if (end == text.length() && end > 3) {
