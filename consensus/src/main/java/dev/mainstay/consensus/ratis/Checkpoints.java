@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.protocol.SnapshotManagementRequest;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,18 +22,6 @@ import org.slf4j.LoggerFactory;
 /// The state is also flushed once after the replay at startup. Otherwise a member that crashes
 /// repeatedly would replay more each time.
 final class Checkpoints implements AutoCloseable {
-
-    /// The member that owns this object. Thread-safe.
-    interface Host {
-
-        @Nullable RatisServer current();
-
-        /// Returns whether the disk is nearly full, so that the log must be as short as possible.
-        boolean isDiskFull();
-
-        /// Reports a fatal error.
-        void failed(String reason, Throwable cause);
-    }
 
     private static final Logger LOG = LoggerFactory.getLogger(Checkpoints.class);
 
@@ -50,7 +37,7 @@ final class Checkpoints implements AutoCloseable {
     private static final int KEPT_OF_RESERVE = 1024;
 
     private final StateMachine machine;
-    private final Host host;
+    private final MemberEvents.Host host;
     private final Path directory;
     private final LogRetention kept;
     private final LogRetention keptWhenFull;
@@ -69,7 +56,7 @@ final class Checkpoints implements AutoCloseable {
 
     private boolean isClosed;
 
-    Checkpoints(RatisServer.Plan plan, Host host, ExecutorService workers) {
+    Checkpoints(RatisServer.Plan plan, MemberEvents.Host host, ExecutorService workers) {
         this.machine = plan.machine();
         this.host = host;
         this.directory = plan.identity().currentDirectory();

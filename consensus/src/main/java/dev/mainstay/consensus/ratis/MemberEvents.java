@@ -66,6 +66,9 @@ final class MemberEvents implements MainstayRpc.Hooks, GroupChanges.Followers, A
 
         ReadLeases leases();
 
+        /// Returns whether the disk is nearly full, so that the log must be as short as possible.
+        boolean isDiskFull();
+
         /// See [MainstayRpc.Hooks#syncMillis].
         long syncMillis();
 

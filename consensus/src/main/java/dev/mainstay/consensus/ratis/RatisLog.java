@@ -474,8 +474,7 @@ public final class RatisLog implements ReplicatedLog {
         workers.shutdownNow();
     }
 
-    private final class Host
-            implements CheckpointInstaller.Host, Checkpoints.Host, MemberEvents.Host {
+    private final class Host implements CheckpointInstaller.Host, MemberEvents.Host {
 
         @Override
         public @Nullable RatisServer current() {

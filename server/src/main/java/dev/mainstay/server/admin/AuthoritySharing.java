@@ -5,6 +5,7 @@ import com.google.protobuf.Struct;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.StandbyAddresses;
+import dev.mainstay.server.peer.Rpcs;
 import dev.mainstay.server.security.Audit;
 import dev.mainstay.server.security.AuthorityKeys;
 import dev.mainstay.server.security.Tls;
@@ -16,7 +17,6 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
@@ -45,12 +45,12 @@ public final class AuthoritySharing {
     /// The first request has the authority's certificates. If the response is true, a second one
     /// has its keys.
     private static final MethodDescriptor<Struct, BoolValue> OFFER =
-            MethodDescriptor.<Struct, BoolValue>newBuilder()
-                    .setType(MethodDescriptor.MethodType.UNARY)
-                    .setFullMethodName(MethodDescriptor.generateFullMethodName(NAME, "Offer"))
-                    .setRequestMarshaller(ProtoUtils.marshaller(Struct.getDefaultInstance()))
-                    .setResponseMarshaller(ProtoUtils.marshaller(BoolValue.getDefaultInstance()))
-                    .build();
+            Rpcs.method(
+                    NAME,
+                    "Offer",
+                    MethodDescriptor.MethodType.UNARY,
+                    Struct.getDefaultInstance(),
+                    BoolValue.getDefaultInstance());
 
     /// How long a node is not offered the same keys again. It may have lost them meanwhile.
     private static final Duration REPEAT = Duration.ofSeconds(10);

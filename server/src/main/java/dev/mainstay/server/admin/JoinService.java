@@ -4,6 +4,7 @@ import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Outcome;
+import dev.mainstay.server.peer.Rpcs;
 import dev.mainstay.server.security.Audit;
 import dev.mainstay.server.security.CertificateAuthority;
 import dev.mainstay.server.security.Tls;
@@ -26,7 +27,6 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
-import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
@@ -57,12 +57,12 @@ public final class JoinService {
     private static final Context.Key<X509Certificate> CERTIFICATE = Context.key("shown");
 
     private static final MethodDescriptor<Struct, Struct> CERTIFY =
-            MethodDescriptor.<Struct, Struct>newBuilder()
-                    .setType(MethodDescriptor.MethodType.UNARY)
-                    .setFullMethodName(MethodDescriptor.generateFullMethodName(NAME, "Certify"))
-                    .setRequestMarshaller(ProtoUtils.marshaller(Struct.getDefaultInstance()))
-                    .setResponseMarshaller(ProtoUtils.marshaller(Struct.getDefaultInstance()))
-                    .build();
+            Rpcs.method(
+                    NAME,
+                    "Certify",
+                    MethodDescriptor.MethodType.UNARY,
+                    Struct.getDefaultInstance(),
+                    Struct.getDefaultInstance());
 
     private final Gateway gateway;
     private final Path directory;

@@ -3,12 +3,12 @@ package dev.mainstay.server.admin;
 import com.google.protobuf.Struct;
 import dev.mainstay.consensus.LogOperationException;
 import dev.mainstay.support.Threads;
+import dev.mainstay.server.peer.Rpcs;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
-import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
@@ -36,11 +36,8 @@ public record TextCalls(String service) {
     }
 
     private MethodDescriptor<Struct, Struct> method(String name) {
-        var marshaller = ProtoUtils.marshaller(Struct.getDefaultInstance());
-        return MethodDescriptor.newBuilder(marshaller, marshaller)
-                .setType(MethodDescriptor.MethodType.UNARY)
-                .setFullMethodName(MethodDescriptor.generateFullMethodName(service, name))
-                .build();
+        var any = Struct.getDefaultInstance();
+        return Rpcs.method(service, name, MethodDescriptor.MethodType.UNARY, any, any);
     }
 
     /// Calls a method, and blocks for its answer.

@@ -277,8 +277,9 @@ public sealed interface Expr {
     }
 
     /// ARRAY[…]; with `isNested` the elements are arrays themselves.
+    @Copyable
     record ArrayOf(int type, int elementType, boolean isNested, List<Expr> elements, int location)
-            implements Expr {
+            implements Expr, ExprArrayOfBuilder.With {
         @Override
         public int typmod() {
             return elements.isEmpty() ? -1 : sharedTypmod(elements, isNested ? type : elementType);

@@ -143,33 +143,22 @@ public final class ExprTree {
             case Expr.FunctionCall e -> e.withArguments(map(e.arguments(), by));
             case Expr.OperatorCall e -> e.withArguments(map(e.arguments(), by));
             case Expr.ScalarArrayCall e ->
-                    new Expr.ScalarArrayCall(
-                            e.operator(),
-                            e.function(),
-                            e.isAll(),
-                            by.apply(e.scalar()),
-                            by.apply(e.array()),
-                            e.location());
+                    e.with().scalar(by.apply(e.scalar())).array(by.apply(e.array())).build();
             case Expr.Bool e -> new Expr.Bool(e.kind(), map(e.arguments(), by), e.location());
             case Expr.SubLink e -> e.withTest(optional(e.test(), by));
             case Expr.Grouping e ->
                     new Expr.Grouping(map(e.arguments(), by), e.levelsUp(), e.location());
             case Expr.SubPlan e ->
-                    new Expr.SubPlan(
-                            e.kind(),
-                            optional(e.test(), by),
-                            e.plan(),
-                            e.parameters(),
-                            map(e.arguments(), by),
-                            e.isHashed(),
-                            e.isVolatile(),
-                            e.type(),
-                            e.typmod(),
-                            e.alternative() == null
-                                    ? null
-                                    : new Expr.SubPlan.Alternative(
-                                            by.apply(e.alternative().hashed()),
-                                            e.alternative().runs()));
+                    e.with()
+                            .test(optional(e.test(), by))
+                            .arguments(map(e.arguments(), by))
+                            .alternative(
+                                    e.alternative() == null
+                                            ? null
+                                            : new Expr.SubPlan.Alternative(
+                                                    by.apply(e.alternative().hashed()),
+                                                    e.alternative().runs()))
+                            .build();
             case Expr.AggregateCall e -> aggregate(e, by);
             case Expr.WindowCall e -> window(e, by);
             case Expr.Case e -> choice(e, by);
@@ -177,13 +166,7 @@ public final class ExprTree {
                     new Expr.Coalesce(e.type(), map(e.arguments(), by), e.location());
             case Expr.MinMax e ->
                     new Expr.MinMax(e.isGreatest(), e.type(), map(e.arguments(), by), e.location());
-            case Expr.ArrayOf e ->
-                    new Expr.ArrayOf(
-                            e.type(),
-                            e.elementType(),
-                            e.isNested(),
-                            map(e.elements(), by),
-                            e.location());
+            case Expr.ArrayOf e -> e.withElements(map(e.elements(), by));
             case Expr.Row e -> new Expr.Row(e.type(), map(e.fields(), by), e.names(), e.location());
             case Expr.RowCompare e ->
                     new Expr.RowCompare(
@@ -208,13 +191,10 @@ public final class ExprTree {
                     new Expr.CoerceViaText(
                             by.apply(e.argument()), e.type(), e.typmod(), e.form(), e.location());
             case Expr.CoerceArray e ->
-                    new Expr.CoerceArray(
-                            by.apply(e.argument()),
-                            by.apply(e.element()),
-                            e.type(),
-                            e.typmod(),
-                            e.form(),
-                            e.location());
+                    e.with()
+                            .argument(by.apply(e.argument()))
+                            .element(by.apply(e.element()))
+                            .build();
             case Expr.CoerceToDomain e ->
                     new Expr.CoerceToDomain(
                             by.apply(e.argument()), e.type(), e.typmod(), e.form(), e.location());
@@ -222,30 +202,16 @@ public final class ExprTree {
     }
 
     private static Expr aggregate(Expr.AggregateCall e, UnaryOperator<Expr> by) {
-        return new Expr.AggregateCall(
-                e.function(),
-                e.type(),
-                map(e.direct(), by),
-                map(e.arguments(), by),
-                keys(e.order(), by),
-                e.isDistinct(),
-                optional(e.filter(), by),
-                e.isStar(),
-                e.isVariadic(),
-                e.levelsUp(),
-                e.location());
+        return e.with()
+                .direct(map(e.direct(), by))
+                .arguments(map(e.arguments(), by))
+                .order(keys(e.order(), by))
+                .filter(optional(e.filter(), by))
+                .build();
     }
 
     private static Expr window(Expr.WindowCall e, UnaryOperator<Expr> by) {
-        return new Expr.WindowCall(
-                e.function(),
-                e.type(),
-                map(e.arguments(), by),
-                optional(e.filter(), by),
-                e.isStar(),
-                e.isAggregate(),
-                e.window(),
-                e.location());
+        return e.with().arguments(map(e.arguments(), by)).filter(optional(e.filter(), by)).build();
     }
 
     private static Expr choice(Expr.Case e, UnaryOperator<Expr> by) {
@@ -258,15 +224,12 @@ public final class ExprTree {
     }
 
     private static Expr subscript(Expr.Subscript e, UnaryOperator<Expr> by) {
-        return new Expr.Subscript(
-                by.apply(e.container()),
-                bounds(e.upper(), by),
-                bounds(e.lower(), by),
-                e.isSlice(),
-                optional(e.value(), by),
-                e.type(),
-                e.typmod(),
-                e.location());
+        return e.with()
+                .container(by.apply(e.container()))
+                .upper(bounds(e.upper(), by))
+                .lower(bounds(e.lower(), by))
+                .value(optional(e.value(), by))
+                .build();
     }
 
     private static List<@Nullable Expr> bounds(

@@ -188,8 +188,10 @@ public final class Query {
     }
 
     /// ORDER BY, GROUP BY or DISTINCT on the target with this `group`.
+    @Copyable
     public record GroupClause(
-            int group, int equality, int operator, boolean isDescending, boolean areNullsFirst) {}
+            int group, int equality, int operator, boolean isDescending, boolean areNullsFirst)
+            implements QueryGroupClauseBuilder.With {}
 
     public sealed interface FromItem {
 

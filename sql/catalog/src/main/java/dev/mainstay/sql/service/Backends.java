@@ -44,16 +44,8 @@ public interface Backends {
         }
     }
 
-    List<Activity> all();
-
     /// Returns the sessions that block a session, for `pg_blocking_pids()`.
     List<Integer> blockers(int processId);
-
-    /// Cancels a session's statement. Returns false if there is no such session.
-    boolean cancel(int processId);
-
-    /// Terminates a session. Returns false if there is no such session.
-    boolean terminate(int processId);
 
     /// See `pg_stat_statements_reset()`.
     void resetStatementStatistics();

@@ -2,6 +2,7 @@ package dev.mainstay.sql.service;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.Copyable;
 import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -15,13 +16,15 @@ public interface ReplicationSlots {
     /// @param plugin the output plugin; null for a physical slot
     /// @param database 0 for a physical slot
     /// @param isFailover what the client has asked for. Every permanent slot survives a failover
+    @Copyable
     record Definition(
             String name,
             @Nullable String plugin,
             int database,
             boolean isTemporary,
             boolean isTwoPhase,
-            boolean isFailover) {
+            boolean isFailover)
+            implements ReplicationSlotsDefinitionBuilder.With {
 
         public Definition(
                 String name,

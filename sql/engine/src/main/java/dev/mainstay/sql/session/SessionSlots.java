@@ -234,15 +234,15 @@ public final class SessionSlots implements ReplicationSlots {
                                                 + " replication slot");
                             }
                             var slot =
-                                    new Definition(
-                                            name,
-                                            old.plugin(),
-                                            old.database(),
-                                            old.isTemporary(),
-                                            Objects.requireNonNullElse(
-                                                    isTwoPhase, old.isTwoPhase()),
-                                            Objects.requireNonNullElse(
-                                                    isFailover, old.isFailover()));
+                                    old.with()
+                                            .name(name)
+                                            .isTwoPhase(
+                                                    Objects.requireNonNullElse(
+                                                            isTwoPhase, old.isTwoPhase()))
+                                            .isFailover(
+                                                    Objects.requireNonNullElse(
+                                                            isFailover, old.isFailover()))
+                                            .build();
                             checkFailover(slot);
                             if (!slot.equals(old)) {
                                 store().redefine(slot);

@@ -367,7 +367,6 @@ public final class Sessions implements Backends, AutoCloseable {
         return timer;
     }
 
-    @Override
     public List<Activity> all() {
         return open.values().stream().map(session -> session.activity.now()).toList();
     }
@@ -403,7 +402,7 @@ public final class Sessions implements Backends, AutoCloseable {
                 : transactions.lockOwners().blockers(processId);
     }
 
-    @Override
+    /// Cancels a session's statement. Returns false if there is no such session.
     public boolean cancel(int processId) {
         var session = open.get(processId);
         if (session != null) {
@@ -412,7 +411,7 @@ public final class Sessions implements Backends, AutoCloseable {
         return session != null;
     }
 
-    @Override
+    /// Terminates a session. Returns false if there is no such session.
     public boolean terminate(int processId) {
         var session = open.get(processId);
         if (session != null) {

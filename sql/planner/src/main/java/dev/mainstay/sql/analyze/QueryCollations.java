@@ -163,12 +163,10 @@ final class QueryCollations {
     private Query.GroupClause bind(Query.GroupClause key, DerivedCollation derived) {
         derived.checkNoConflict(collations);
         var collator = derived.collator(collations);
-        return new Query.GroupClause(
-                key.group(),
-                CollatedOperators.of(key.equality(), collator),
-                CollatedOperators.of(key.operator(), collator),
-                key.isDescending(),
-                key.areNullsFirst());
+        return key.with()
+                .equality(CollatedOperators.of(key.equality(), collator))
+                .operator(CollatedOperators.of(key.operator(), collator))
+                .build();
     }
 
     private record BoundOperation(Query.SetOperation tree, List<DerivedCollation> columns) {}

@@ -73,16 +73,15 @@ final class CursorCommands {
             throw new IllegalArgumentException("not planned");
         }
         var source = compiled.source();
-        return new CompiledStatement(
-                new StatementSource(
-                        source.text(),
-                        new RawStmt(statement.query(), source.raw().from(), source.raw().to())),
-                compiled.types(),
-                prepared,
-                compiled.parameterTypes(),
-                prepared.columns(),
-                compiled.path(),
-                compiled.variables());
+        return compiled.with()
+                .source(
+                        new StatementSource(
+                                source.text(),
+                                new RawStmt(
+                                        statement.query(), source.raw().from(), source.raw().to())))
+                .prepared(prepared)
+                .columns(prepared.columns())
+                .build();
     }
 
     private static void check(DeclareCursorStmt statement) {

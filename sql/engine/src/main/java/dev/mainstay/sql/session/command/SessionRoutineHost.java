@@ -70,7 +70,7 @@ final class SessionRoutineHost implements RoutineHost {
     @Override
     public StatementResult run(EmbeddedSql command, Bindings bindings, boolean isLasting) {
         var ready = ready(command, bindings);
-        var compiled = ready.compiled.with(bindings.variables());
+        var compiled = ready.compiled.withVariables(bindings.variables());
         checkMayWrite(compiled);
         // Rows that are read later must not see later changes of the variables.
         @Nullable Object[] values = isLasting ? bindings.values().clone() : bindings.values();
@@ -224,7 +224,7 @@ final class SessionRoutineHost implements RoutineHost {
     public void openCursor(
             String name, EmbeddedSql command, Bindings bindings, @Nullable Boolean isScroll) {
         context.env.beforeEffect();
-        var compiled = ready(command, bindings).compiled.with(bindings.variables());
+        var compiled = ready(command, bindings).compiled.withVariables(bindings.variables());
         if (compiled.columns() == null) {
             throw new SqlException(
                     SqlState.INVALID_CURSOR_DEFINITION,

@@ -5,6 +5,7 @@ import dev.mainstay.sql.ast.PreparableStmt;
 import dev.mainstay.sql.ast.PreparableStmt.SelectStmt;
 import dev.mainstay.sql.ast.RawStmt;
 import dev.mainstay.sql.ast.Statement;
+import dev.mainstay.sql.kind.Copyable;
 import dev.mainstay.sql.txn.ReadProof;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param columns null if the statement returns no rows
 /// @param path the search path under which its names were resolved
 /// @param variables the variables of the enclosing function, or null
+@Copyable
 public record CompiledStatement(
         StatementSource source,
         List<Integer> types,
@@ -24,7 +26,8 @@ public record CompiledStatement(
         List<Integer> parameterTypes,
         @Nullable List<ResultColumn> columns,
         List<Integer> path,
-        @Nullable VariableResolver variables) {
+        @Nullable VariableResolver variables)
+        implements CompiledStatementBuilder.With {
 
     /// The empty query.
     public static final CompiledStatement EMPTY =
@@ -36,11 +39,6 @@ public record CompiledStatement(
                     null,
                     List.of(),
                     null);
-
-    public CompiledStatement with(@Nullable VariableResolver others) {
-        return new CompiledStatement(
-                source, types, prepared, parameterTypes, columns, path, others);
-    }
 
     public boolean isEmpty() {
         return source.text().isEmpty();
