@@ -120,7 +120,7 @@ final class SessionRoutineHost implements RoutineHost {
         check(statement);
         var source = new StatementSource(command.text(), statement);
         var compiled = compiler.compile(source, bindings.types(), bindings.variables());
-        var ready = new Ready(compiled.with(null), columns(compiled));
+        var ready = new Ready(compiled.withVariables(null), columns(compiled));
         var plan = compiled.prepared();
         if (plan != null) {
             command.cache(ready, bindings.variables(), plan.isReusable());
