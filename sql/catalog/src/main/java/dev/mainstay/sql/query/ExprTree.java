@@ -41,6 +41,15 @@ public final class ExprTree {
         return found[0];
     }
 
+    /// Passes each node of a class to the consumer, before the nodes below it. Does not enter
+    /// subqueries.
+    public static <T extends Expr> void all(Expr root, Class<T> kind, Consumer<? super T> to) {
+        if (kind.isInstance(root)) {
+            to.accept(kind.cast(root));
+        }
+        each(root, child -> all(child, kind, to));
+    }
+
     /// Passes the direct children to the consumer, in order.
     public static void each(Expr expression, Consumer<Expr> to) {
         switch (uninterrupted(expression)) {

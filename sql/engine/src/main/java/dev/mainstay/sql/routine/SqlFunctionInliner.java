@@ -150,7 +150,9 @@ public final class SqlFunctionInliner {
     /// Replaces set-returning functions in FROM by subqueries, in place and at all levels.
     public void expandFrom(Query query) {
         Interrupts.check();
-        QueryTree.each(query, this::expandSubLinks);
+        QueryTree.each(
+                query,
+                root -> ExprTree.all(root, Expr.SubLink.class, link -> expandFrom(link.query())));
         QueryTree.eachSubquery(query, this::expandFrom);
         for (int i = 0; i < query.range.size(); i++) {
             int number = i + 1;
@@ -162,13 +164,6 @@ public final class SqlFunctionInliner {
                 query.range.set(i, expanded(entry, call));
             }
         }
-    }
-
-    private void expandSubLinks(Expr expression) {
-        if (expression instanceof Expr.SubLink link) {
-            expandFrom(link.query());
-        }
-        ExprTree.each(expression, this::expandSubLinks);
     }
 
     private RangeEntry expanded(RangeEntry.Function entry, Expr.FunctionCall call) {

@@ -20,15 +20,8 @@ final class QueryEquality {
     /// `equals` can match the two.
     static Expr withSharedSubqueries(Expr expression, Expr like) {
         var known = new ArrayList<Query>();
-        collect(like, known);
+        ExprTree.all(like, Expr.SubLink.class, link -> known.add(link.query()));
         return known.isEmpty() ? expression : withSharedSubqueries(expression, known);
-    }
-
-    private static void collect(Expr expression, List<Query> to) {
-        if (expression instanceof Expr.SubLink link) {
-            to.add(link.query());
-        }
-        ExprTree.each(expression, child -> collect(child, to));
     }
 
     private static Expr withSharedSubqueries(Expr expression, List<Query> known) {

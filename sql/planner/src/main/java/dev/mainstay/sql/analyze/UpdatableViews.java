@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -218,15 +219,9 @@ final class UpdatableViews {
     /// rights of the view's owner.
     private Query definition(Relation view) {
         var query = ViewExpander.open(analysis, view);
-        QueryTree.each(query, expression -> markSubqueries(expression, view.oid()));
+        Consumer<Expr.SubLink> mark = link -> link.query().definedBy = view.oid();
+        QueryTree.each(query, root -> ExprTree.all(root, Expr.SubLink.class, mark));
         return query;
-    }
-
-    private static void markSubqueries(Expr expression, int view) {
-        if (expression instanceof Expr.SubLink link) {
-            link.query().definedBy = view;
-        }
-        ExprTree.each(expression, child -> markSubqueries(child, view));
     }
 
     /// Adds a statement's condition to the conditions of the view that the statement writes.

@@ -6,7 +6,7 @@ import dev.mainstay.sql.query.ExprTree;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.function.Consumer;
 
 /// Decides whether a nested loop caches the rows of its right side. PostgreSQL's counterparts are
 /// `create_material_path` and `get_memoize_path`.
@@ -84,9 +84,11 @@ final class LoopCaching {
 
     /// Estimates how many different sets of parameter values a scan can get.
     private double distinctKeys(BaseTable table, List<Clause> joinClauses) {
-        var columns = new HashSet<Expr>();
-        joinClauses.forEach(clause -> collect(clause.expression, table, columns));
-        table.lateralParameters.forEach(assign -> collect(assign.value(), table, columns));
+        var columns = new HashSet<Expr.Var>();
+        Consumer<Expr> collect = root -> ExprTree.all(root, Expr.Var.class, columns::add);
+        joinClauses.forEach(clause -> collect.accept(clause.expression));
+        table.lateralParameters.forEach(assign -> collect.accept(assign.value()));
+        columns.removeIf(column -> column.entry() == table.entry);
         var estimates = new ColumnEstimates(level);
         double distinct = 1;
         for (var column : columns) {
@@ -97,12 +99,5 @@ final class LoopCaching {
                             : Integer.MAX_VALUE;
         }
         return Math.min(distinct, Long.MAX_VALUE);
-    }
-
-    private static void collect(Expr expression, BaseTable table, Set<Expr> columns) {
-        if (expression instanceof Expr.Var column && column.entry() != table.entry) {
-            columns.add(column);
-        }
-        ExprTree.each(expression, child -> collect(child, table, columns));
     }
 }

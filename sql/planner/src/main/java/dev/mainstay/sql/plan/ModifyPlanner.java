@@ -177,16 +177,8 @@ final class ModifyPlanner {
     /// clause must not be computed for the rows of other clauses.
     private List<Expr> inputOfView(FromPlanner source, List<Expr> needed) {
         var all = columnsOfView(source);
-        needed.forEach(expression -> collectColumns(expression, all));
+        needed.forEach(expression -> ExprTree.all(expression, Expr.Var.class, all::add));
         return all;
-    }
-
-    private static void collectColumns(Expr expression, List<Expr> to) {
-        if (expression instanceof Expr.Var) {
-            to.add(expression);
-        } else {
-            ExprTree.each(expression, child -> collectColumns(child, to));
-        }
     }
 
     private Plan merge(FromPlanner source, List<Expr> returning) {

@@ -44,7 +44,7 @@ final class NearestPaths {
     static @Nullable Expr leadingRows(QueryLevel level, @Nullable Expr limit, List<Expr> results) {
         var calls = new ArrayList<Expr.WindowCall>();
         if (level.scope.query.hasWindows) {
-            results.forEach(result -> collectWindowCalls(result, calls));
+            results.forEach(result -> ExprTree.all(result, Expr.WindowCall.class, calls::add));
         }
         if (GroupingPlanner.isNeeded(level.scope.query)
                 || !calls.stream().allMatch(NearestPaths::isStreaming)) {
@@ -57,13 +57,6 @@ final class NearestPaths {
         var outer = stop == null ? level.leadingRows : stop.rows();
         // Another expression belongs to the enclosing level.
         return outer == null || outer instanceof Expr.Const ? outer : ASSUMED_COUNT;
-    }
-
-    private static void collectWindowCalls(Expr expression, List<Expr.WindowCall> calls) {
-        if (expression instanceof Expr.WindowCall call) {
-            calls.add(call);
-        }
-        ExprTree.each(expression, child -> collectWindowCalls(child, calls));
     }
 
     private static boolean isStreaming(Expr.WindowCall call) {

@@ -7,6 +7,7 @@ import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.Query;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /// Finds the tables and subqueries of a step, for EXPLAIN.
 final class StepContents {
@@ -33,24 +34,18 @@ final class StepContents {
     /// evaluates.
     static List<Expr.SubPlan> subPlans(Plan plan) {
         var found = new ArrayList<Expr.SubPlan>();
+        Consumer<Expr> collect = value -> ExprTree.all(value, Expr.SubPlan.class, found::add);
         switch (plan) {
             case Plan.LockRows _ -> {}
             case Plan.Modify p -> {
-                p.values().forEach(value -> collect(value, found));
-                p.returning().forEach(value -> collect(value, found));
+                p.values().forEach(collect);
+                p.returning().forEach(collect);
                 for (var step : p.steps()) {
-                    step.values().forEach(value -> collect(value, found));
+                    step.values().forEach(collect);
                 }
             }
-            default -> PlanTree.expressions(plan, value -> collect(value, found));
+            default -> PlanTree.expressions(plan, collect);
         }
         return found;
-    }
-
-    private static void collect(Expr expression, List<Expr.SubPlan> found) {
-        if (expression instanceof Expr.SubPlan plan) {
-            found.add(plan);
-        }
-        ExprTree.each(expression, child -> collect(child, found));
     }
 }
