@@ -142,12 +142,7 @@ public final class RatisLog implements ReplicatedLog {
                 clock);
     }
 
-    static RatisLog start(RatisServer.Plan plan, LogListener listener, Peers peers)
-            throws CannotStartException {
-        return start(plan, listener, peers, EntryClock.SYSTEM);
-    }
-
-    private static RatisLog start(
+    static RatisLog start(
             RatisServer.Plan plan, LogListener listener, Peers peers, EntryClock clock)
             throws CannotStartException {
         var log = new RatisLog(plan, listener, peers, clock);

@@ -3,6 +3,7 @@ package dev.mainstay.consensus.ratis;
 import dev.mainstay.consensus.Bootstrap;
 import dev.mainstay.consensus.CannotStartException;
 import dev.mainstay.consensus.CountingMachine;
+import dev.mainstay.consensus.EntryClock;
 import dev.mainstay.consensus.Firewall;
 import dev.mainstay.consensus.Footprint;
 import dev.mainstay.consensus.Identity;
@@ -368,7 +369,8 @@ public final class LocalGroup implements AutoCloseable {
                     RatisLog.start(
                             new RatisServer.Plan(settings(), identity, boarded.machine(), seams()),
                             boarded.listener(),
-                            boarded.peers());
+                            boarded.peers(),
+                            EntryClock.SYSTEM);
             log = running;
             boarded.serve(running);
         }

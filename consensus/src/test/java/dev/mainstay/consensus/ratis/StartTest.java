@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.consensus.CannotStartException;
 import dev.mainstay.consensus.CountingMachine;
+import dev.mainstay.consensus.EntryClock;
 import dev.mainstay.consensus.Firewall;
 import dev.mainstay.consensus.Identity;
 import dev.mainstay.consensus.LocalPeers;
@@ -107,7 +108,8 @@ class StartTest {
                             new CountingMachine(root.resolve("second")),
                             TestHooks.NONE);
 
-            assertThatThrownBy(() -> RatisLog.start(second, new Heard(), nobody(node)))
+            assertThatThrownBy(() ->
+                            RatisLog.start(second, new Heard(), nobody(node), EntryClock.SYSTEM))
                     .isInstanceOf(CannotStartException.class);
 
             node.commit("the first one goes on");

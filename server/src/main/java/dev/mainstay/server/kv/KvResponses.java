@@ -9,10 +9,10 @@ import dev.mainstay.client.proto.RangeResponse;
 import dev.mainstay.client.proto.ResponseHeader;
 import dev.mainstay.client.proto.ResponseOp;
 import dev.mainstay.client.proto.TxnResponse;
+import dev.mainstay.server.kv.watch.WatchEvent;
 import dev.mainstay.statemachine.command.KvAnswer;
 import dev.mainstay.statemachine.command.KvOp;
 import dev.mainstay.statemachine.mvcc.Key;
-import dev.mainstay.statemachine.mvcc.Version;
 import java.util.List;
 
 /// Converts the state machine's answers to etcd's responses. Keys and values are wrapped, never
@@ -28,7 +28,8 @@ final class KvResponses {
                         .setMore(answer.more())
                         .setCount(answer.count());
         for (var found : answer.found()) {
-            response.addKvs(keyValue(etcdKey(found.key()), found.version(), step.keysOnly()));
+            response.addKvs(
+                    WatchEvent.keyValue(etcdKey(found.key()), found.version(), step.keysOnly()));
         }
         return response.build();
     }
@@ -59,21 +60,7 @@ final class KvResponses {
     }
 
     static KeyValue keyValue(KvAnswer.Found found) {
-        return keyValue(etcdKey(found.key()), found.version(), false);
-    }
-
-    static KeyValue keyValue(ByteString key, Version version, boolean isKeyOnly) {
-        var builder =
-                KeyValue.newBuilder()
-                        .setKey(key)
-                        .setCreateRevision(version.createRevision())
-                        .setModRevision(version.modRevision())
-                        .setVersion(version.version())
-                        .setLease(version.lease());
-        if (!isKeyOnly) {
-            builder.setValue(UnsafeByteOperations.unsafeWrap(version.value()));
-        }
-        return builder.build();
+        return WatchEvent.keyValue(etcdKey(found.key()), found.version(), false);
     }
 
     /// The etcd key of a stored key: all but the keyspace byte.

@@ -14,6 +14,7 @@ import dev.mainstay.client.proto.TxnRequest;
 import dev.mainstay.client.proto.TxnResponse;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.gateway.Gateway;
+import dev.mainstay.server.kv.watch.WatchEvent;
 import dev.mainstay.statemachine.Store.PointRead;
 import dev.mainstay.statemachine.apply.AnswerBudget;
 import dev.mainstay.statemachine.command.Command;
@@ -102,7 +103,7 @@ final class KvService extends KVGrpc.KVImplBase {
         if (version != null) {
             response.setCount(1);
             if (!step.countOnly()) {
-                response.addKvs(KvResponses.keyValue(request.getKey(), version, step.keysOnly()));
+                response.addKvs(WatchEvent.keyValue(request.getKey(), version, step.keysOnly()));
             }
         }
         reply.sendInTurn(

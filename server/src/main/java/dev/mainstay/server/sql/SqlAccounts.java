@@ -10,6 +10,7 @@ import dev.mainstay.sql.memory.SqlThreads;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.session.client.DiscardingClient;
 import dev.mainstay.sql.session.startup.InternalSession;
+import dev.mainstay.sql.type.IdentifierQuoting;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import java.util.HashMap;
 import java.util.Map;
@@ -65,12 +66,12 @@ public final class SqlAccounts implements SqlUsers {
     public void setPassword(String name, String secret) throws Refused {
         // SQL would take any other text, such as a hash from etcd, for the password itself.
         var password = ScramSecret.parse(secret) == null ? "" : " PASSWORD '" + secret + "'";
-        run("ALTER ROLE " + quoted(name) + password);
+        run("ALTER ROLE " + IdentifierQuoting.quoteAlways(name) + password);
     }
 
     @Override
     public void drop(String name) throws Refused {
-        run("DROP ROLE IF EXISTS " + quoted(name));
+        run("DROP ROLE IF EXISTS " + IdentifierQuoting.quoteAlways(name));
     }
 
     private Sessions running() throws Refused {
@@ -79,10 +80,6 @@ public final class SqlAccounts implements SqlUsers {
             throw new Refused(Reason.NOT_NOW);
         }
         return running;
-    }
-
-    private static String quoted(String name) {
-        return '"' + name.replace("\"", "\"\"") + '"';
     }
 
     /// Runs a statement as the superuser, routed to the leader.

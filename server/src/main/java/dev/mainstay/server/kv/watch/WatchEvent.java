@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /// One change of one key, shared by all matching watches. Its protobuf messages are built once, on
 /// the event loop, and refer to the stored values without copying them.
-final class WatchEvent {
+public final class WatchEvent {
 
     /// Roughly what an event costs beside its key and values.
     private static final int OVERHEAD_BYTES = 96;
@@ -46,7 +46,7 @@ final class WatchEvent {
             return plain;
         }
         if (withPrevious == null) {
-            withPrevious = build().setPrevKv(keyValue(change.before())).build();
+            withPrevious = build().setPrevKv(keyValue(key(), change.before(), false)).build();
         }
         return withPrevious;
     }
@@ -54,7 +54,7 @@ final class WatchEvent {
     private Event.Builder build() {
         var now = change.now();
         if (now != null) {
-            return Event.newBuilder().setKv(keyValue(now));
+            return Event.newBuilder().setKv(keyValue(key(), now, false));
         }
         // A deletion names its key and its revision, nothing else.
         return Event.newBuilder()
@@ -62,15 +62,19 @@ final class WatchEvent {
                 .setKv(KeyValue.newBuilder().setKey(key()).setModRevision(revision));
     }
 
-    private KeyValue keyValue(Version version) {
-        return KeyValue.newBuilder()
-                .setKey(key())
-                .setCreateRevision(version.createRevision())
-                .setModRevision(version.modRevision())
-                .setVersion(version.version())
-                .setLease(version.lease())
-                .setValue(UnsafeByteOperations.unsafeWrap(version.value()))
-                .build();
+    /// Builds the message that events and the answers to reads have in common.
+    public static KeyValue keyValue(ByteString key, Version version, boolean isKeyOnly) {
+        var builder =
+                KeyValue.newBuilder()
+                        .setKey(key)
+                        .setCreateRevision(version.createRevision())
+                        .setModRevision(version.modRevision())
+                        .setVersion(version.version())
+                        .setLease(version.lease());
+        if (!isKeyOnly) {
+            builder.setValue(UnsafeByteOperations.unsafeWrap(version.value()));
+        }
+        return builder.build();
     }
 
     private ByteString key() {

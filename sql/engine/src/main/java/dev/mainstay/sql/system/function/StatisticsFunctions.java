@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -157,35 +158,25 @@ final class StatisticsFunctions {
 
     /// Registers the functions that sum some counters of the node, and of the current transaction.
     private static void count(Builtins builtins, String name, Kind... kinds) {
-        builtins.one(
-                "pg_stat_get_" + name,
-                (call, oid) ->
-                        Arrays.stream(kinds)
-                                .mapToLong(
-                                        kind -> activity(call).count(ResultValues.oid(oid), kind))
-                                .sum());
-        builtins.one(
-                "pg_stat_get_xact_" + name,
-                (call, oid) -> {
-                    var own = call.env().session().current().transaction().counts;
-                    return Arrays.stream(kinds)
-                            .mapToLong(kind -> own.count(ResultValues.oid(oid), kind))
-                            .sum();
-                });
+        derive(builtins, name, counters -> Arrays.stream(kinds).mapToLong(counters).sum());
     }
 
     /// Registers the functions for a counter of `track_functions`, of the node and of the current
     /// transaction.
     private static void ofFunction(Builtins builtins, String name, Kind kind) {
+        derive(builtins, "function_" + name, counters -> figure(kind, counters));
+    }
+
+    private static void derive(
+            Builtins builtins, String name, Function<ToLongFunction<Kind>, @Nullable Object> from) {
         builtins.one(
-                "pg_stat_get_function_" + name,
-                (call, oid) ->
-                        figure(kind, one -> activity(call).count(ResultValues.oid(oid), one)));
+                "pg_stat_get_" + name,
+                (call, oid) -> from.apply(one -> activity(call).count(ResultValues.oid(oid), one)));
         builtins.one(
-                "pg_stat_get_xact_function_" + name,
+                "pg_stat_get_xact_" + name,
                 (call, oid) -> {
                     var own = call.env().session().current().transaction().counts;
-                    return figure(kind, one -> own.count(ResultValues.oid(oid), one));
+                    return from.apply(one -> own.count(ResultValues.oid(oid), one));
                 });
     }
 

@@ -14,7 +14,7 @@ import java.util.Arrays;
 
 /// The codec of `jsonb`. On the wire, and in the rows that older releases wrote, a value is a
 /// version number followed by the text. Newer rows hold a [BinaryJson].
-final class JsonbCodec implements TextualCodec {
+public final class JsonbCodec implements TextualCodec {
 
     private static final int VERSION = 1;
 
@@ -30,13 +30,18 @@ final class JsonbCodec implements TextualCodec {
 
     @Override
     public Object decode(byte[] binary, int typmod) {
+        return JsonReader.read(withoutVersion(binary, "unsupported jsonb version number "));
+    }
+
+    /// Reads the binary form of jsonb or jsonpath, which is a version and then the text.
+    public static String withoutVersion(byte[] binary, String unsupported) {
         if (binary.length == 0) {
             throw StatementErrors.messageTooShort();
         }
         if (binary[0] != VERSION) {
-            throw SqlErrors.internal("unsupported jsonb version number " + binary[0]);
+            throw SqlErrors.internal(unsupported + binary[0]);
         }
-        return JsonReader.read(BinaryInput.text(binary, 1, binary.length - 1));
+        return BinaryInput.text(binary, 1, binary.length - 1);
     }
 
     @Override
@@ -66,7 +71,11 @@ final class JsonbCodec implements TextualCodec {
 
     @Override
     public byte[] encode(Object value) {
-        var text = JsonWriter.write((Json) value).getBytes(StandardCharsets.UTF_8);
+        return withVersion(JsonWriter.write((Json) value));
+    }
+
+    public static byte[] withVersion(String value) {
+        var text = value.getBytes(StandardCharsets.UTF_8);
         var binary = new byte[text.length + 1];
         binary[0] = VERSION;
         System.arraycopy(text, 0, binary, 1, text.length);

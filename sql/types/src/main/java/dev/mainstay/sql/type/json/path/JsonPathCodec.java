@@ -1,17 +1,13 @@
 package dev.mainstay.sql.type.json.path;
 
-import dev.mainstay.sql.error.SqlErrors;
-import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.type.BinaryInput;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Texts;
 import dev.mainstay.sql.type.TextualCodec;
-import java.nio.charset.StandardCharsets;
+import dev.mainstay.sql.type.json.JsonbCodec;
 
 /// The codec of `jsonpath`. SQL cannot compare paths; this codec orders them as text.
 public final class JsonPathCodec implements TextualCodec {
-
-    private static final int VERSION = 1;
 
     @Override
     public Object parse(String text, int typmod, Formats formats) {
@@ -25,13 +21,8 @@ public final class JsonPathCodec implements TextualCodec {
 
     @Override
     public Object decode(byte[] binary, int typmod) {
-        if (binary.length == 0) {
-            throw StatementErrors.messageTooShort();
-        }
-        if (binary[0] != VERSION) {
-            throw SqlErrors.internal("unsupported jsonpath version number: " + binary[0]);
-        }
-        return PathParser.parse(BinaryInput.text(binary, 1, binary.length - 1));
+        return PathParser.parse(
+                JsonbCodec.withoutVersion(binary, "unsupported jsonpath version number: "));
     }
 
     @Override
@@ -41,11 +32,7 @@ public final class JsonPathCodec implements TextualCodec {
 
     @Override
     public byte[] encode(Object value) {
-        var text = format(value, Formats.DEFAULT).getBytes(StandardCharsets.UTF_8);
-        var binary = new byte[text.length + 1];
-        binary[0] = VERSION;
-        System.arraycopy(text, 0, binary, 1, text.length);
-        return binary;
+        return JsonbCodec.withVersion(format(value, Formats.DEFAULT));
     }
 
     @Override
