@@ -233,12 +233,15 @@ public final class ExprTree {
     }
 
     private static Expr subscript(Expr.Subscript e, UnaryOperator<Expr> by) {
-        return e.with()
-                .container(by.apply(e.container()))
-                .upper(bounds(e.upper(), by))
-                .lower(bounds(e.lower(), by))
-                .value(optional(e.value(), by))
-                .build();
+        return new Expr.Subscript(
+                by.apply(e.container()),
+                bounds(e.upper(), by),
+                bounds(e.lower(), by),
+                e.isSlice(),
+                optional(e.value(), by),
+                e.type(),
+                e.typmod(),
+                e.location());
     }
 
     private static List<@Nullable Expr> bounds(

@@ -34,8 +34,13 @@ final class WindowPlanner {
 
     /// @param results the targets without the junk columns
     List<PlanDraft> plan(List<PlanDraft> inputs, List<Expr> targets, List<Expr> results) {
-        var calls = new TreeMap<Integer, List<Expr.WindowCall>>();
-        targets.forEach(target -> collect(target, calls));
+        var all = new ArrayList<Expr.WindowCall>();
+targets.forEach(target -> ExprTree.all(target, Expr.WindowCall.class, all::add));
+var calls = new TreeMap<Integer, List<Expr.WindowCall>>();
+for (var call : all) {
+    var list = calls.computeIfAbsent(call.window(), _ -> new ArrayList<>());
+    if (!list.contains(call)) { list.add(call); }
+}
         var order = new ArrayList<>(calls.keySet());
         order.sort((a, b) -> compare(query.windows.get(a), query.windows.get(b)));
         var sorts = new SortPlanner(level, level.orders);
@@ -53,16 +58,6 @@ final class WindowPlanner {
         return steps;
     }
 
-    private static void collect(Expr expression, Map<Integer, List<Expr.WindowCall>> calls) {
-        if (expression instanceof Expr.WindowCall call) {
-            var list = calls.computeIfAbsent(call.window(), _ -> new ArrayList<>());
-            if (!list.contains(call)) {
-                list.add(call);
-            }
-        } else {
-            ExprTree.each(expression, child -> collect(child, calls));
-        }
-    }
 
     /// Puts longer sort orders first, so that a window whose order is a prefix of another's needs
     /// no sort.
