@@ -2,8 +2,8 @@ package dev.mainstay.server.admin;
 
 import com.google.protobuf.Struct;
 import dev.mainstay.consensus.LogOperationException;
-import dev.mainstay.support.Threads;
 import dev.mainstay.server.peer.Rpcs;
+import dev.mainstay.support.Threads;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;

@@ -8,7 +8,6 @@ import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.Query;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -35,12 +34,14 @@ final class WindowPlanner {
     /// @param results the targets without the junk columns
     List<PlanDraft> plan(List<PlanDraft> inputs, List<Expr> targets, List<Expr> results) {
         var all = new ArrayList<Expr.WindowCall>();
-targets.forEach(target -> ExprTree.all(target, Expr.WindowCall.class, all::add));
-var calls = new TreeMap<Integer, List<Expr.WindowCall>>();
-for (var call : all) {
-    var list = calls.computeIfAbsent(call.window(), _ -> new ArrayList<>());
-    if (!list.contains(call)) { list.add(call); }
-}
+        targets.forEach(target -> ExprTree.all(target, Expr.WindowCall.class, all::add));
+        var calls = new TreeMap<Integer, List<Expr.WindowCall>>();
+        for (var call : all) {
+            var list = calls.computeIfAbsent(call.window(), _ -> new ArrayList<>());
+            if (!list.contains(call)) {
+                list.add(call);
+            }
+        }
         var order = new ArrayList<>(calls.keySet());
         order.sort((a, b) -> compare(query.windows.get(a), query.windows.get(b)));
         var sorts = new SortPlanner(level, level.orders);
@@ -57,7 +58,6 @@ for (var call : all) {
         }
         return steps;
     }
-
 
     /// Puts longer sort orders first, so that a window whose order is a prefix of another's needs
     /// no sort.
