@@ -275,7 +275,7 @@ public final class ExprTree {
         return mapped;
     }
 
-    private static @Nullable Expr optional(@Nullable Expr expression, UnaryOperator<Expr> by) {
+    static @Nullable Expr optional(@Nullable Expr expression, UnaryOperator<Expr> by) {
         return expression == null ? null : by.apply(expression);
     }
 

@@ -90,14 +90,14 @@ public final class QueryTree {
                 new Query.MergeAction(
                         action.match(),
                         action.command(),
-                        rewrite(action.condition(), by),
+                        ExprTree.optional(action.condition(), by),
                         action.targets().stream()
                                 .map(target -> target.with(by.apply(target.expression())))
                                 .toList()));
-        query.where = rewrite(query.where, by);
-        query.having = rewrite(query.having, by);
-        query.offset = rewrite(query.offset, by);
-        query.limit = rewrite(query.limit, by);
+        query.where = ExprTree.optional(query.where, by);
+        query.having = ExprTree.optional(query.having, by);
+        query.offset = ExprTree.optional(query.offset, by);
+        query.limit = ExprTree.optional(query.limit, by);
         query.windows.replaceAll(window -> rewrite(window, by));
         query.range.replaceAll(entry -> rewrite(entry, by));
         var conflict = query.onConflict;
@@ -108,24 +108,20 @@ public final class QueryTree {
                                             .map(target ->
                                                     target.with(by.apply(target.expression())))
                                             .toList())
-                            .withWhere(rewrite(conflict.where(), by));
+                            .withWhere(ExprTree.optional(conflict.where(), by));
         }
-    }
-
-    private static @Nullable Expr rewrite(@Nullable Expr expression, UnaryOperator<Expr> by) {
-        return expression == null ? null : by.apply(expression);
     }
 
     private static Query.FromItem rewrite(Query.FromItem item, UnaryOperator<Expr> by) {
         return switch (item) {
             case Query.FromItem.Entry(int entry, var sample) ->
-                    new Query.FromItem.Entry(entry, rewrite(sample, by));
+                    new Query.FromItem.Entry(entry, ExprTree.optional(sample, by));
             case Query.FromItem.Join(var kind, var left, var right, var condition, int entry) ->
                     new Query.FromItem.Join(
                             kind,
                             rewrite(left, by),
                             rewrite(right, by),
-                            rewrite(condition, by),
+                            ExprTree.optional(condition, by),
                             entry);
         };
     }
@@ -133,8 +129,8 @@ public final class QueryTree {
     private static Query.Window rewrite(Query.Window window, UnaryOperator<Expr> by) {
         return window.startOffset() == null && window.endOffset() == null
                 ? window
-                : window.withStartOffset(rewrite(window.startOffset(), by))
-                        .withEndOffset(rewrite(window.endOffset(), by));
+                : window.withStartOffset(ExprTree.optional(window.startOffset(), by))
+                        .withEndOffset(ExprTree.optional(window.endOffset(), by));
     }
 
     private static RangeEntry rewrite(RangeEntry entry, UnaryOperator<Expr> by) {

@@ -53,9 +53,4 @@ public record AnalyzerContext(
     public AnalyzerContext(CatalogView catalog, Formats formats) {
         this(catalog, formats, null);
     }
-
-    AnalyzerContext withParameters(List<Integer> types, @Nullable VariableResolver named) {
-        return new AnalyzerContext(
-                catalog, formats, types, named, schemas, relations, past, isOfDdl);
-    }
 }

@@ -30,7 +30,7 @@ public final class BoundParameters {
     public AnalyzerContext declareIn(AnalyzerContext context) {
         return types.isEmpty() && variables == null
                 ? context
-                : context.withParameters(types, variables);
+                : context.withParameterTypes(types).withVariables(variables);
     }
 
     /// Replaces the parameters in a query by their values, and returns whether there were any.
