@@ -22,7 +22,8 @@ class NodeCloseTest {
 
     /// A pooled thread that has just ended its task is still in `sql.memory`.
     private static final Pattern NODE_CODE =
-            Pattern.compile("dev\\.mainstay\\.(server|consensus|statemachine|sql\\.(?!memory))");
+            Pattern.compile(
+                    "dev\\.mainstay\\.(server|consensus|statemachine|sql\\.(?!memory))|^event-loop.*IoHandler");
 
     @TempDir private Path folder;
 
@@ -39,6 +40,7 @@ class NodeCloseTest {
                 List.of(
                         "UPDATE t SET n = n + 1",
                         "UPDATE t SET n = n + 1",
+                        "SELECT pg_create_restore_point('p')",
                         "SELECT pg_advisory_lock(1), pg_sleep(600)",
                         "SELECT pg_advisory_lock(1), pg_sleep(600)");
         try (var clients = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -76,9 +78,9 @@ class NodeCloseTest {
         for (var container : all.getAsJsonObject("threadDump").getAsJsonArray("threadContainers")) {
             for (var element : container.getAsJsonObject().getAsJsonArray("threads")) {
                 var thread = element.getAsJsonObject();
-                var stack = thread.get("stack").toString();
+                var stack = thread.get("name").getAsString() + thread.get("stack");
                 if (NODE_CODE.matcher(stack).find() && !stack.contains(getClass().getName())) {
-                    stacks.put(thread.get("tid").getAsString(), thread.get("name") + stack);
+                    stacks.put(thread.get("tid").getAsString(), stack);
                 }
             }
         }
