@@ -4,15 +4,13 @@ import dev.mainstay.consensus.DurableFiles;
 import dev.mainstay.server.group.ArchiveFork;
 import dev.mainstay.server.group.EpochSettings;
 import dev.mainstay.server.group.Epochs;
+import dev.mainstay.server.group.StoreFiles;
 import dev.mainstay.statemachine.Digest;
-import dev.mainstay.statemachine.MvccStore;
 import dev.mainstay.statemachine.Store;
-import dev.mainstay.statemachine.StoreSettings;
 import dev.mainstay.statemachine.apply.Fence;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.CommandCodec;
 import dev.mainstay.statemachine.command.TxnId;
-import dev.mainstay.statemachine.feed.ChangeFeed;
 import dev.mainstay.statemachine.mvcc.MalformedBytesException;
 import dev.mainstay.statemachine.mvcc.MetaRows;
 import dev.mainstay.statemachine.mvcc.Position;
@@ -220,7 +218,7 @@ public final class StateImage {
 
     /// Opens the state for writing.
     public static Store open(Path directory) {
-        return open(ByteStore.open(directory, SMALL));
+        return StoreFiles.openPrivately(ByteStore.open(directory, SMALL));
     }
 
     /// Reads one replicated setting, and changes no file.
@@ -231,16 +229,6 @@ public final class StateImage {
     }
 
     public static Store openReadOnly(Path image) {
-        return open(ByteStore.openReadOnly(image, SMALL));
-    }
-
-    /// Opens a state with a feed of its own, which no watcher sees. Closes `bytes` if that fails.
-    public static Store open(ByteStore bytes) {
-        try {
-            return MvccStore.open(bytes, new ChangeFeed(1), StoreSettings.DEFAULT);
-        } catch (RuntimeException e) {
-            bytes.close();
-            throw e;
-        }
+        return StoreFiles.openPrivately(ByteStore.openReadOnly(image, SMALL));
     }
 }

@@ -5,7 +5,7 @@
 ///
 /// A value passes through [ConfigFile] (the grammar) and [SettingType] (units and ranges).
 /// [TextFile] reads the text files that an operator writes, and [SecretFile] a file with one
-/// secret.
+/// secret. [FileErrors] says why a file cannot be read.
 @NullMarked
 package dev.mainstay.server.config;
 

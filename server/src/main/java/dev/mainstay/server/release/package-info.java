@@ -1,5 +1,4 @@
-/// Which release and which build a node runs: [Build]. [UnsignJars] and [RepackJars] are steps of
-/// the build.
+/// The version and the commit of this build: [Build].
 @NullMarked
 package dev.mainstay.server.release;
 

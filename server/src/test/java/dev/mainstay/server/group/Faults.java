@@ -1,6 +1,5 @@
 package dev.mainstay.server.group;
 
-import dev.mainstay.server.restore.StoreFiles;
 import dev.mainstay.statemachine.LeaseListener;
 import dev.mainstay.statemachine.MvccStore;
 import dev.mainstay.statemachine.Store;

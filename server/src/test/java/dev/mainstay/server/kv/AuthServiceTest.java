@@ -35,6 +35,7 @@ import dev.mainstay.client.proto.WatchGrpc;
 import dev.mainstay.client.proto.WatchRequest;
 import dev.mainstay.client.proto.WatchResponse;
 import dev.mainstay.consensus.ProposalFailure;
+import dev.mainstay.server.gateway.FakeGateway;
 import dev.mainstay.server.gateway.Readiness;
 import dev.mainstay.sql.access.ScramSecret;
 import io.grpc.CallOptions;

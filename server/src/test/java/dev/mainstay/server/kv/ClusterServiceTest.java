@@ -10,6 +10,7 @@ import dev.mainstay.client.proto.MemberPromoteRequest;
 import dev.mainstay.client.proto.MemberRemoveRequest;
 import dev.mainstay.client.proto.MemberUpdateRequest;
 import dev.mainstay.consensus.LogOperationException;
+import dev.mainstay.server.gateway.FakeGateway;
 import dev.mainstay.server.gateway.Readiness;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

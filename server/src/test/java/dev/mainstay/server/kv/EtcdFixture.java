@@ -19,6 +19,7 @@ import dev.mainstay.client.proto.RangeRequest;
 import dev.mainstay.client.proto.RangeResponse;
 import dev.mainstay.client.proto.ResponseHeader;
 import dev.mainstay.server.config.NodeConfig;
+import dev.mainstay.server.gateway.FakeGateway;
 import dev.mainstay.server.kv.json.JsonGateway;
 import dev.mainstay.server.kv.json.PortUnification;
 import dev.mainstay.server.kv.watch.WatchService;

@@ -18,6 +18,7 @@ import dev.mainstay.client.proto.RequestOp;
 import dev.mainstay.client.proto.TxnRequest;
 import dev.mainstay.client.proto.TxnResponse;
 import dev.mainstay.consensus.ProposalFailure;
+import dev.mainstay.server.gateway.FakeGateway;
 import dev.mainstay.server.gateway.ReadAhead;
 import dev.mainstay.server.gateway.Readiness;
 import dev.mainstay.statemachine.command.Command;

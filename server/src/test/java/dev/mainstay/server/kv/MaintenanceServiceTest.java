@@ -15,6 +15,7 @@ import dev.mainstay.client.proto.MoveLeaderRequest;
 import dev.mainstay.client.proto.SnapshotRequest;
 import dev.mainstay.client.proto.SnapshotResponse;
 import dev.mainstay.client.proto.StatusRequest;
+import dev.mainstay.server.gateway.FakeGateway;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;

@@ -7,7 +7,7 @@ import com.google.protobuf.ByteString;
 import dev.mainstay.consensus.LogHolds;
 import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.server.group.Loop;
-import dev.mainstay.server.restore.StoreFiles;
+import dev.mainstay.server.group.StoreFiles;
 import dev.mainstay.statemachine.LeaseListener;
 import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.command.Command;

@@ -27,7 +27,7 @@ public final class MemoryServer implements Server {
     /// The other node, if this one is a follower whose sessions write through it.
     private @Nullable MemoryServer leader;
 
-    MemoryServer() {
+    public MemoryServer() {
         this(MemoryReplica.standalone());
     }
 
@@ -58,12 +58,12 @@ public final class MemoryServer implements Server {
     }
 
     /// Returns a follower whose sessions have `ha.route = leader`.
-    static MemoryServer routed() {
+    public static MemoryServer routed() {
         return routed(new OneNodeCluster());
     }
 
     /// @param cluster the follower's
-    static MemoryServer routed(Cluster cluster) {
+    public static MemoryServer routed(Cluster cluster) {
         var first = new MemoryReplica();
         var leader = new MemoryServer(first.newTransactionManager());
         first.setCounting(leader.engine::serveSequenceRequest);
@@ -83,16 +83,16 @@ public final class MemoryServer implements Server {
         return sessions;
     }
 
-    CatalogStore catalogs() {
+    public CatalogStore catalogs() {
         return catalogs;
     }
 
     /// Opens a session of the superuser `postgres` in the database `postgres`.
-    Session open(TextClient client) {
+    public Session open(TextClient client) {
         return sessions.open(new Login("postgres", true, "postgres"), client);
     }
 
-    RangeServer rangeServer() {
+    public RangeServer rangeServer() {
         return engine.rangeServer(sessions);
     }
 
@@ -150,18 +150,18 @@ public final class MemoryServer implements Server {
             return this;
         }
 
-        Builder publishers(Publishers publishers) {
+        public Builder publishers(Publishers publishers) {
             this.publishers = publishers;
             return this;
         }
 
-        Builder scanHelpers(ScanHelpers scanHelpers) {
+        public Builder scanHelpers(ScanHelpers scanHelpers) {
             this.scanHelpers = scanHelpers;
             return this;
         }
 
         /// Puts something between the sessions and the engine, such as a recorder.
-        Builder wrapper(UnaryOperator<Engine> wrapper) {
+        public Builder wrapper(UnaryOperator<Engine> wrapper) {
             this.wrapper = wrapper;
             return this;
         }

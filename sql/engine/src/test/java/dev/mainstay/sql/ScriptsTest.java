@@ -20,9 +20,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Runs every file below `scripts/` in one session of an empty database, and compares the answers
 /// with those recorded from PostgreSQL 15. The build runs this class a second time with tiny
 /// thresholds.
-class ScriptsTest {
+public class ScriptsTest {
 
-    static final Path RESOURCES = Path.of("src/test/resources/dev/mainstay/sql");
+    public static final Path RESOURCES = Path.of("src/test/resources/dev/mainstay/sql");
 
     /// Returns the files below `folder` whose path has a match of the system property `script`.
     static List<Path> selected(String folder) throws IOException {

@@ -15,25 +15,25 @@ import org.jspecify.annotations.Nullable;
 
 /// A client that writes answers down: a line a row, with `|` between the values, then the command's
 /// tag; an error as `! SQLSTATE message`.
-final class TextClient implements SessionClient {
+public final class TextClient implements SessionClient {
     /// The messages of all notices so far.
-    final List<String> notices = new CopyOnWriteArrayList<>();
+    public final List<String> notices = new CopyOnWriteArrayList<>();
 
-    volatile boolean isTerminated;
+    public volatile boolean isTerminated;
 
     /// What COPY FROM STDIN reads.
-    @Nullable CopySource copyData;
+    public @Nullable CopySource copyData;
 
     private final StringBuilder text = new StringBuilder();
     private Formats formats = Formats.DEFAULT;
 
     /// What a session answers to a text.
-    String ask(Session session, String sql) {
+    public String ask(Session session, String sql) {
         return ask(session, () -> session.query(sql));
     }
 
     /// What a session answers to some messages and a Sync.
-    String ask(Session session, Runnable messages) {
+    public String ask(Session session, Runnable messages) {
         text.setLength(0);
         formats = session.context().env.formats();
         try {
@@ -47,11 +47,11 @@ final class TextClient implements SessionClient {
         return text.toString();
     }
 
-    String text() {
+    public String text() {
         return text.toString();
     }
 
-    void line(String line) {
+    public void line(String line) {
         text.append(line).append('\n');
     }
 

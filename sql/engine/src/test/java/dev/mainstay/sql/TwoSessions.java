@@ -10,9 +10,9 @@ import dev.mainstay.sql.type.PgType;
 import java.util.List;
 
 /// A session that speaks both query protocols, and another session of the same database.
-final class TwoSessions implements AutoCloseable {
+public final class TwoSessions implements AutoCloseable {
 
-    static final BoundArguments NO_ARGUMENTS =
+    public static final BoundArguments NO_ARGUMENTS =
             new BoundArguments() {
                 @Override
                 public int count() {
@@ -33,31 +33,31 @@ final class TwoSessions implements AutoCloseable {
     private final Session session = server.sessions().open(login, client);
     private final Session other = server.sessions().open(login, otherClient);
 
-    String ask(String sql) {
+    public String ask(String sql) {
         return client.ask(session, sql);
     }
 
-    String askOther(String sql) {
+    public String askOther(String sql) {
         return otherClient.ask(other, sql);
     }
 
     /// Sends messages, and then Sync.
-    String send(Runnable messages) {
+    public String send(Runnable messages) {
         return client.ask(session, messages);
     }
 
     /// Sends Parse and Bind.
-    void bind(String portal, String sql) {
+    public void bind(String portal, String sql) {
         session.parse("", sql, List.of());
         session.bind(portal, "", NO_ARGUMENTS, new short[0]);
     }
 
-    void execute(String portal, long max) {
+    public void execute(String portal, long max) {
         session.execute(portal, max);
     }
 
     /// Sends Close, and writes its reply as the server does.
-    void closeStatement(String name) {
+    public void closeStatement(String name) {
         session.closeStatement(name);
         client.line("closed");
     }

@@ -3,6 +3,7 @@ package dev.mainstay.server.admin.http;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import dev.mainstay.consensus.Role;
+import dev.mainstay.server.admin.RoleNames;
 import dev.mainstay.server.cluster.EventLog;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.gateway.Gateway;

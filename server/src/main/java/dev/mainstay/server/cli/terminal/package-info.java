@@ -1,7 +1,7 @@
 /// What commands print.
 ///
 /// - Results: [Terminal], [TextTable], [ProgressBar], [HelpCommand].
-/// - Errors: [CommandFailure], [UsageErrors], [FileErrors].
+/// - Errors: [CommandFailure], [UsageErrors].
 @NullMarked
 package dev.mainstay.server.cli.terminal;
 

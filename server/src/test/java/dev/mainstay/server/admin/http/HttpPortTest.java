@@ -11,6 +11,7 @@ import dev.mainstay.consensus.Role;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.ConfigLoader;
 import dev.mainstay.server.config.NodeConfig;
+import dev.mainstay.server.gateway.StandingGateway;
 import dev.mainstay.server.security.AccessControl;
 import dev.mainstay.server.security.Authenticators;
 import dev.mainstay.server.security.OwnAuthority;

@@ -2,7 +2,7 @@ package dev.mainstay.server.sql.commit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.server.kv.FakeGateway;
+import dev.mainstay.server.gateway.FakeGateway;
 import dev.mainstay.sql.error.ClusterWait;
 import dev.mainstay.sql.error.WaitEvent;
 import dev.mainstay.statemachine.command.Command.Commit;
