@@ -13,6 +13,11 @@
     <module>client/proto</module>
     <module>client</module>
     <module>client/junit</module>
+    <module>server/core</module>
+    <module>server/protocols</module>
+    <module>server/copies</module>
+    <module>server/node</module>
+    <module>server/tools</module>
     <module>server</module>
     <module>jepsen</module>
     <module>jepsen/simulator</module>
@@ -51,6 +56,16 @@
       <dependency><groupId>dev.mainstay</groupId><artifactId>sql-engine</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>dev.mainstay</groupId><artifactId>client-proto</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.mainstay</groupId><artifactId>client</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.mainstay</groupId><artifactId>server-core</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.mainstay</groupId><artifactId>server-core</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      <dependency><groupId>dev.mainstay</groupId><artifactId>server-protocols</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.mainstay</groupId><artifactId>server-protocols</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      <dependency><groupId>dev.mainstay</groupId><artifactId>server-copies</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.mainstay</groupId><artifactId>server-copies</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      <dependency><groupId>dev.mainstay</groupId><artifactId>server-node</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.mainstay</groupId><artifactId>server-node</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      <dependency><groupId>dev.mainstay</groupId><artifactId>server-tools</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.mainstay</groupId><artifactId>server-tools</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-common</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-proto</artifactId><version>${ratis.version}</version></dependency>
@@ -191,11 +206,16 @@
             <goals><goal>analyze-only</goal></goals>
             <configuration>
               <failOnWarning>true</failOnWarning>
+              <!-- The scope `test` would hide a library from the compiler that a lower module exposes. -->
+              <ignoreAllNonTestScoped>true</ignoreAllNonTestScoped>
               <ignoredUsedUndeclaredDependencies>
                 <!-- Parts of what is declared as one. -->
                 <part>org.junit.jupiter:junit-jupiter-*</part>
                 <part>dev.mainstay:sql-*</part>
+                <part>dev.mainstay:server-*</part>
                 <part>net.jqwik:jqwik-api</part>
+                <!-- Carries a copy of jspecify's annotations. -->
+                <part>org.apache.ratis:ratis-thirdparty-misc</part>
               </ignoredUsedUndeclaredDependencies>
               <ignoredUnusedDeclaredDependencies>
                 <!-- Byte code does not show what is loaded by name, or only read by the compiler. -->
@@ -213,6 +233,7 @@
           <forkCount>${test.forks}</forkCount>
           <excludedGroups>${long.tests}</excludedGroups>
           <trimStackTrace>false</trimStackTrace>
+          <systemPropertyVariables><mainstay.home>${maven.multiModuleProjectDirectory}</mainstay.home></systemPropertyVariables>
           <properties>
             <configurationParameters>
               junit.jupiter.execution.timeout.default = ${test.timeout}

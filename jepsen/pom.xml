@@ -44,7 +44,7 @@
             <configuration>
               <rules>
                 <bannedDependencies>
-                  <excludes><exclude>dev.mainstay:server</exclude></excludes>
+                  <excludes><exclude>dev.mainstay:server*</exclude></excludes>
                   <message>Black box: a test that sees the server's classes would test them, not what runs.</message>
                 </bannedDependencies>
               </rules>
@@ -61,9 +61,6 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <excludedGroups>${blackbox.tests},${long.tests}</excludedGroups>
-          <systemPropertyVariables>
-            <mainstay.home>${maven.multiModuleProjectDirectory}</mainstay.home>
-          </systemPropertyVariables>
         </configuration>
       </plugin>
       <plugin>

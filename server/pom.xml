@@ -3,89 +3,27 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>dev.mainstay</groupId><artifactId>parent</artifactId><version>0.6.0</version></parent>
   <artifactId>server</artifactId>
-  <properties><test.forks>3</test.forks><maven.test.skip>false</maven.test.skip></properties>
   <dependencies>
-    <dependency><groupId>dev.mainstay</groupId><artifactId>support</artifactId></dependency>
-    <dependency><groupId>dev.mainstay</groupId><artifactId>support</artifactId><type>test-jar</type></dependency>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>server-node</artifactId></dependency>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>server-tools</artifactId></dependency>
     <dependency><groupId>dev.mainstay</groupId><artifactId>consensus</artifactId></dependency>
     <dependency><groupId>dev.mainstay</groupId><artifactId>statemachine</artifactId></dependency>
-    <dependency><groupId>dev.mainstay</groupId><artifactId>statemachine</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>dev.mainstay</groupId><artifactId>sql-engine</artifactId></dependency>
-    <dependency><groupId>dev.mainstay</groupId><artifactId>client-proto</artifactId></dependency>
-    <!-- For the tests, and for programs that take target/lib as their class path. -->
+    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
+    <!-- For programs that take target/lib as their class path. -->
     <dependency><groupId>dev.mainstay</groupId><artifactId>client</artifactId><scope>runtime</scope></dependency>
-    <dependency><groupId>io.grpc</groupId><artifactId>grpc-api</artifactId></dependency>
-    <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId></dependency>
-    <dependency><groupId>io.grpc</groupId><artifactId>grpc-protobuf</artifactId></dependency>
-    <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></dependency>
-    <dependency><groupId>io.grpc</groupId><artifactId>grpc-services</artifactId></dependency>
-    <dependency><groupId>io.grpc</groupId><artifactId>grpc-inprocess</artifactId></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-buffer</artifactId></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-codec-base</artifactId></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-common</artifactId></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-transport</artifactId></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>linux-x86_64</classifier><scope>runtime</scope></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>linux-aarch_64</classifier><scope>runtime</scope></dependency>
-    <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency>
-    <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId></dependency>
-    <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
-    <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId></dependency>
-    <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
-    <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId></dependency>
-    <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId></dependency>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>server-core</artifactId><type>test-jar</type></dependency>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>support</artifactId><type>test-jar</type></dependency>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>support</artifactId></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId></dependency>
-    <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><scope>runtime</scope></dependency>
-    <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId></dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId>
-      <exclusions>
-        <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId></exclusion>
-        <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache-client</artifactId></exclusion>
-        <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache5-client</artifactId></exclusion>
-      </exclusions>
-    </dependency>
-    <dependency><groupId>software.amazon.awssdk</groupId><artifactId>auth</artifactId></dependency>
-    <dependency><groupId>software.amazon.awssdk</groupId><artifactId>aws-core</artifactId></dependency>
-    <dependency><groupId>software.amazon.awssdk</groupId><artifactId>http-client-spi</artifactId></dependency>
-    <dependency><groupId>software.amazon.awssdk</groupId><artifactId>regions</artifactId></dependency>
-    <dependency><groupId>software.amazon.awssdk</groupId><artifactId>sdk-core</artifactId></dependency>
-    <dependency><groupId>software.amazon.awssdk</groupId><artifactId>url-connection-client</artifactId></dependency>
-    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
-    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
-    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-core</artifactId></dependency>
-    <dependency><groupId>dev.mainstay</groupId><artifactId>consensus</artifactId><type>test-jar</type></dependency>
-    <dependency><groupId>dev.mainstay</groupId><artifactId>sql-engine</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId></dependency>
-    <!-- The compiler reads the annotations in the driver's classes. -->
-    <dependency><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId></dependency>
   </dependencies>
   <build>
     <plugins>
-      <plugin><groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId></plugin>
       <plugin>
         <artifactId>maven-clean-plugin</artifactId>
         <executions><execution><id>stale-jars</id><phase>prepare-package</phase></execution></executions>
-      </plugin>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <version>3.8.1</version>
-        <executions>
-          <execution>
-            <id>build-info</id>
-            <phase>process-classes</phase>
-            <goals><goal>exec</goal></goals>
-            <configuration>
-              <executable>${project.basedir}/../bin/build-info</executable>
-              <outputFile>${project.build.outputDirectory}/dev/mainstay/server/release/build.properties</outputFile>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
@@ -97,31 +35,6 @@
         <!-- What bin/mainstay puts on the class path. -->
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
-          <execution>
-            <id>declared</id>
-            <configuration>
-              <ignoredUsedUndeclaredDependencies combine.children="append">
-                <!-- Carries a copy of jspecify's annotations. -->
-                <part>org.apache.ratis:ratis-thirdparty-misc</part>
-              </ignoredUsedUndeclaredDependencies>
-            </configuration>
-          </execution>
-          <execution>
-            <!-- The S3 server of the tests. It runs in a process of its own, so that its libraries and ours do not mix.
-                 Version 4.4 has no jar that includes its libraries. -->
-            <id>s3proxy</id>
-            <phase>generate-test-resources</phase>
-            <goals><goal>copy</goal></goals>
-            <configuration>
-              <skip>${maven.test.skip}</skip>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>org.gaul</groupId><artifactId>s3proxy</artifactId><version>4.1.1</version><classifier>jar-with-dependencies</classifier>
-                  <outputDirectory>${project.basedir}/target/s3proxy</outputDirectory><destFileName>s3proxy.jar</destFileName>
-                </artifactItem>
-              </artifactItems>
-            </configuration>
-          </execution>
           <execution>
             <id>lib</id>
             <phase>package</phase>
@@ -135,30 +48,4 @@
       </plugin>
     </plugins>
   </build>
-  <profiles>
-    <profile>
-      <!-- Runs these tests a second time with tiny thresholds, unless -Dtest chooses the tests. -->
-      <id>tiny</id>
-      <activation><property><name>!test</name></property></activation>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>tiny</id>
-                <goals><goal>test</goal></goals>
-                <configuration>
-                  <test>RoutedScriptsTest</test>
-                  <excludedGroups>usual-thresholds,${long.tests}</excludedGroups>
-                  <reportNameSuffix>tiny</reportNameSuffix>
-                  <systemPropertyVariables><mainstay.thresholds>tiny</mainstay.thresholds></systemPropertyVariables>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

@@ -55,7 +55,7 @@ short_modules() {
   check has_coverage
   # A profile that is not active is no error of Maven's.
   local module
-  for module in sql/engine server; do
+  for module in sql/engine server/node; do
     if ! grep -qs 'name="mainstay.thresholds" value="tiny"' "$module"/target/unchecked/surefire-reports/TEST-*-tiny.xml; then
       echo "no test of $module ran with tiny thresholds"
       return 1

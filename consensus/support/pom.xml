@@ -3,10 +3,6 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>dev.mainstay</groupId><artifactId>parent</artifactId><version>0.6.0</version><relativePath>../..</relativePath></parent>
   <artifactId>support</artifactId>
-  <properties>
-    <!-- The SDK's tests use it too. -->
-    <maven.compiler.release>17</maven.compiler.release>
-  </properties>
   <build>
     <plugins>
       <plugin>

@@ -39,10 +39,10 @@ class CheckoutCommandTest {
                         "sql/engine",
                         "client",
                         "client/proto",
-                        "server")) {
+                        "server/core", "server/protocols", "server/copies", "server/node", "server/tools", "server")) {
             touch(module + "/pom.xml", SOURCES);
             touch(module + "/src/main", SOURCES);
-            var jar = Path.of(module).getFileName() + "-1.jar";
+            var jar = module.replace("consensus/", "").replace('/', '-') + "-1.jar";
             touch("server/target/" + (module.equals("server") ? "" : "lib/") + jar, JARS);
         }
         touch("server/target/lib/.built", CACHE);

@@ -77,8 +77,8 @@ class RollingUpgradeTest {
     /// Compiles every class of the server that uses the constant, since javac has inlined it.
     private static void compileNewBuild(Path into) throws Exception {
         var edits = new ArrayList<Edit>();
-        try (var files = Files.walk(HOME.resolve("server/src/main/java"))) {
-            for (var file : files.filter(Files::isRegularFile).toList()) {
+        try (var files = Files.walk(HOME.resolve("server"))) {
+            for (var file : files.filter(one -> one.toString().matches(".*/src/main/java/.*[.]java")).toList()) {
                 var text = Files.readString(file);
                 if (text.contains(NEWEST)) {
                     var patched = text.replace(NEWEST, "(" + NEWEST + " + 1)");

@@ -39,7 +39,7 @@ class SettingEffectsTest {
 
     @Test
     void anObeyedSetting_isReadByTheCode_andAHarmlessOneIsNot() throws IOException {
-        var code = sources("..") + sources("../../server/src/main/java");
+        var code = sources("..") + sources("../../server");
         assertThat(names(Obeyed.class)).allMatch(name -> code.contains('"' + name + '"'));
         assertThat(SettingList.shown())
                 .map(Setting::name)

@@ -1,0 +1,73 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent><groupId>dev.mainstay</groupId><artifactId>parent</artifactId><version>0.6.0</version><relativePath>../..</relativePath></parent>
+  <artifactId>server-copies</artifactId>
+  <properties><test.forks>3</test.forks><maven.test.skip>false</maven.test.skip></properties>
+  <dependencies>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>server-protocols</artifactId></dependency>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>support</artifactId></dependency>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>consensus</artifactId></dependency>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>statemachine</artifactId></dependency>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>sql-engine</artifactId></dependency>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>client-proto</artifactId></dependency>
+    <dependency><groupId>io.grpc</groupId><artifactId>grpc-api</artifactId></dependency>
+    <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId></dependency>
+    <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency>
+    <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId></dependency>
+    <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
+    <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId></dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId>
+      <exclusions>
+        <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId></exclusion>
+        <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache-client</artifactId></exclusion>
+        <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache5-client</artifactId></exclusion>
+      </exclusions>
+    </dependency>
+    <dependency><groupId>software.amazon.awssdk</groupId><artifactId>auth</artifactId></dependency>
+    <dependency><groupId>software.amazon.awssdk</groupId><artifactId>aws-core</artifactId></dependency>
+    <dependency><groupId>software.amazon.awssdk</groupId><artifactId>http-client-spi</artifactId></dependency>
+    <dependency><groupId>software.amazon.awssdk</groupId><artifactId>regions</artifactId></dependency>
+    <dependency><groupId>software.amazon.awssdk</groupId><artifactId>sdk-core</artifactId></dependency>
+    <dependency><groupId>software.amazon.awssdk</groupId><artifactId>url-connection-client</artifactId></dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
+    <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId></dependency>
+    <!-- The compiler reads the annotations in the driver's classes. -->
+    <dependency><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId></dependency>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>server-core</artifactId><type>test-jar</type></dependency>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>support</artifactId><type>test-jar</type></dependency>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>consensus</artifactId><type>test-jar</type></dependency>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>statemachine</artifactId><type>test-jar</type></dependency>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>sql-engine</artifactId><type>test-jar</type></dependency>
+  </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions><execution><goals><goal>test-jar</goal></goals></execution></executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- The S3 server of the tests. It runs in a process of its own, so that its libraries and ours do not mix.
+                 Version 4.4 has no jar that includes its libraries. -->
+            <id>s3proxy</id>
+            <phase>generate-test-resources</phase>
+            <goals><goal>copy</goal></goals>
+            <configuration>
+              <skip>${maven.test.skip}</skip>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.gaul</groupId><artifactId>s3proxy</artifactId><version>4.1.1</version><classifier>jar-with-dependencies</classifier>
+                  <outputDirectory>${project.basedir}/target/s3proxy</outputDirectory><destFileName>s3proxy.jar</destFileName>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+</project>

@@ -1,0 +1,43 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent><groupId>dev.mainstay</groupId><artifactId>parent</artifactId><version>0.6.0</version><relativePath>../..</relativePath></parent>
+  <artifactId>server-tools</artifactId>
+  <properties><test.forks>3</test.forks></properties>
+  <dependencies>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>server-copies</artifactId></dependency>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>server-node</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>support</artifactId></dependency>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>consensus</artifactId></dependency>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>statemachine</artifactId></dependency>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>sql-engine</artifactId></dependency>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>client-proto</artifactId></dependency>
+    <dependency><groupId>io.grpc</groupId><artifactId>grpc-api</artifactId></dependency>
+    <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId></dependency>
+    <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency>
+    <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId></dependency>
+    <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
+    <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
+    <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId></dependency>
+    <!-- The compiler reads the annotations in the driver's classes. -->
+    <dependency><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId></dependency>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>server-core</artifactId><type>test-jar</type></dependency>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>server-protocols</artifactId><type>test-jar</type></dependency>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>server-copies</artifactId><type>test-jar</type></dependency>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>server-node</artifactId><type>test-jar</type></dependency>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>support</artifactId><type>test-jar</type></dependency>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>consensus</artifactId><type>test-jar</type></dependency>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>statemachine</artifactId><type>test-jar</type></dependency>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>sql-engine</artifactId><type>test-jar</type></dependency>
+    <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></dependency>
+  </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions><execution><goals><goal>test-jar</goal></goals></execution></executions>
+      </plugin>
+    </plugins>
+  </build>
+</project>
