@@ -114,9 +114,7 @@ final class ComparisonAnalyzer {
     /// Stored SQL may have bound the name of the operator.
     private static List<String> impliedName(AExpr operation) {
         var name = operation.name();
-        return name.isEmpty() || name.equals(OperatorLookup.IMPLIED_EQUAL)
-                ? OperatorLookup.IMPLIED_EQUAL
-                : name;
+        return name.isEmpty() ? OperatorLookup.IMPLIED_EQUAL : OperatorLookup.implied(name);
     }
 
     private static SqlException mustYieldBoolean(String construct, int location) {

@@ -14,16 +14,25 @@ import dev.mainstay.sql.query.OperatorForm;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Resolves an operator by its name and operand types, and builds the call. PostgreSQL:
 /// `parse_oper.c`.
 final class OperatorLookup {
 
-    /// The name of the operator that IS DISTINCT FROM, NULLIF, CASE and USING call. It is told from
-    /// a written `=` by its identity.
-    static final List<String> IMPLIED_EQUAL = List.of("=");
+    /// The names of operators that a statement cannot qualify one by one: those of IS DISTINCT
+    /// FROM, NULLIF, CASE, USING and row comparisons. They are told from written names by their
+    /// identity.
+    private static final Map<List<String>, List<String>> IMPLIED =
+            Stream.of("=", "<>", "<", "<=", ">", ">=")
+                    .map(List::of)
+                    .collect(Collectors.toUnmodifiableMap(name -> name, name -> name));
+
+    static final List<String> IMPLIED_EQUAL = implied(List.of("="));
 
     private final AnalysisState analysis;
     private final TypeCatalog types;
@@ -112,6 +121,11 @@ final class OperatorLookup {
                 convert(left, declared[0]),
                 convert(right, wanted),
                 location);
+    }
+
+    /// Marks the name of a comparison as implied, unless it is qualified or bound.
+    static List<String> implied(List<String> name) {
+        return IMPLIED.getOrDefault(name, name);
     }
 
     private static SqlException wrongObject(String message, int location) {
@@ -229,8 +243,7 @@ final class OperatorLookup {
             return OperatorCatalog.visible(catalog, name.getLast(), List.of(namespace));
         }
         if (analysis.isStoredText() || isImpliedWithoutPath(name)) {
-            // IS DISTINCT FROM, NULLIF, CASE and USING have no place for the schema of `citext`'s
-            // `=`.
+            // An implied name has no place for the schema of `citext`'s operator.
             return OperatorCatalog.named(catalog, name.getLast()).stream()
                     .filter(operator -> BuiltInOperators.of(operator.oid()) != null)
                     .toList();
@@ -239,11 +252,11 @@ final class OperatorLookup {
                 catalog, name.getLast(), OperatorCatalog.searchPath(catalog, analysis.searchPath));
     }
 
-    /// Returns whether the name is an implied `=` in DDL that runs with an empty search path. Such
-    /// DDL qualifies every name that it can, and casts the operands if it means another `=`.
+    /// Returns whether the name is an implied one in DDL that runs with an empty search path. Such
+    /// DDL qualifies every name that it can, and casts the operands if it means another operator.
     @SuppressWarnings("ReferenceEquality")
     private boolean isImpliedWithoutPath(List<String> name) {
-        return name == IMPLIED_EQUAL
+        return name == IMPLIED.get(name)
                 && analysis.context.isOfDdl()
                 && analysis.catalog.creationNamespace() == 0;
     }

@@ -24,8 +24,9 @@ final class RowComparisonAnalyzer {
             throw SqlErrors.notSupported("cannot compare rows of zero length").at(location);
         }
         var pairs = new ArrayList<Expr>(left.size());
+        var each = left.size() == 1 ? name : OperatorLookup.implied(name);
         for (int i = 0; i < left.size(); i++) {
-            pairs.add(pair(scope, name, left.get(i), right.get(i), location));
+            pairs.add(pair(scope, each, left.get(i), right.get(i), location));
         }
         if (pairs.size() == 1) {
             return pairs.getFirst();
