@@ -34,8 +34,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -78,7 +78,7 @@ public final class NodeCluster implements Cluster {
             Map<String, String> settings,
             Supplier<String> joinOptions,
             Function<List<Member>, List<String>> clockProblems,
-            BiFunction<Integer, String, Set<String>> etcdRoles) {}
+            IntFunction<Set<String>> etcdRoles) {}
 
     /// @param transport reaches every member, this one included
     public NodeCluster(
@@ -108,8 +108,8 @@ public final class NodeCluster implements Cluster {
     }
 
     @Override
-    public Set<String> etcdRoles(int oid, String name) {
-        return local.etcdRoles.apply(oid, name);
+    public Set<String> etcdRoles(int oid) {
+        return local.etcdRoles.apply(oid);
     }
 
     @Override

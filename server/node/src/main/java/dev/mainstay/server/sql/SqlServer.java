@@ -213,9 +213,9 @@ public final class SqlServer implements AutoCloseable {
                 config.asPostgresSettings(),
                 () -> ConfiguredTls.joinOptions(config),
                 dependencies.clocks::problems,
-                (oid, name) -> {
+                oid -> {
                     try (var view = gateway.store().openReadView()) {
-                        return EtcdAccounts.rolesOf(oid, name, view);
+                        return EtcdAccounts.rolesOf(oid, view);
                     }
                 });
     }

@@ -151,12 +151,7 @@ final class ScratchNode implements AutoCloseable {
                 new NodeCluster(
                         gateway,
                         new NodeCluster.LocalNode(
-                                null,
-                                List::of,
-                                Map.of(),
-                                () -> "",
-                                _ -> List.of(),
-                                (_, _) -> Set.of()),
+                                null, List::of, Map.of(), () -> "", _ -> List.of(), _ -> Set.of()),
                         (member, _) -> noPeer(member),
                         new EventLog(gateway, () -> -1, gateway::offer),
                         new DigestCheck(gateway, () -> {}),

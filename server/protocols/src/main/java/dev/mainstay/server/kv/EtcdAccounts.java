@@ -56,18 +56,15 @@ public record EtcdAccounts(boolean isOn, List<User> users, List<Role> roles) {
     }
 
     /// Returns the roles that were granted to the account of a SQL role, also while that role may
-    /// not log in. A user that is not linked to a SQL role is found by its name, because one
-    /// certificate names both.
-    public static Set<String> rolesOf(int oid, String name, ReadView view) {
+    /// not log in. A user that only shares the role's name is another account.
+    public static Set<String> rolesOf(int oid, ReadView view) {
         var roles = new HashSet<String>();
-        AccountStore.decode(view.setting(SETTING))
-                .users()
-                .forEach((own, user) -> {
-                    var link = RoleLink.of(user);
-                    if (link == null ? own.equals(name) : link.role() == oid) {
-                        roles.addAll(user.getRolesList());
-                    }
-                });
+        for (var user : AccountStore.decode(view.setting(SETTING)).users().values()) {
+            var link = RoleLink.of(user);
+            if (link != null && link.role() == oid) {
+                roles.addAll(user.getRolesList());
+            }
+        }
         return roles;
     }
 }

@@ -412,7 +412,7 @@ class SqlReplicationTest {
         return new NodeCluster(
                 member.gateway(),
                 new NodeCluster.LocalNode(
-                        null, List::of, Map.of(), () -> "", _ -> List.of(), (_, _) -> Set.of()),
+                        null, List::of, Map.of(), () -> "", _ -> List.of(), _ -> Set.of()),
                 (other, request) ->
                         other.id().equals(member.id())
                                 ? member.remoteSessions().answerLocally(request.encode())

@@ -48,7 +48,7 @@ public interface Cluster {
     int format();
 
     /// Returns the roles of the etcd API that were granted to the account of a SQL role.
-    default Set<String> etcdRoles(int oid, String name) {
+    default Set<String> etcdRoles(int oid) {
         return Set.of();
     }
 

@@ -8,6 +8,8 @@ import dev.mainstay.client.Mainstay;
 import dev.mainstay.client.Sql;
 import dev.mainstay.client.proto.AuthEnableRequest;
 import dev.mainstay.client.proto.AuthGrpc;
+import dev.mainstay.client.proto.AuthRoleAddRequest;
+import dev.mainstay.client.proto.AuthUserAddRequest;
 import dev.mainstay.client.proto.AuthUserGrantRoleRequest;
 import dev.mainstay.client.proto.SqlLogin;
 import dev.mainstay.server.node.InProcessNode;
@@ -17,6 +19,7 @@ import io.grpc.ManagedChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -113,6 +116,21 @@ class GrpcSqlNodeTest {
         assertFails("42501", () -> sql.execute(takeOver));
         sql.execute("alter role ops nologin");
         assertFails("42501", () -> sql.execute(takeOver));
+
+        // A role does not get the rights of the etcd user whose name it takes.
+        sql.execute("create role reader login password 'old'");
+        var _ =
+                auth.userAdd(
+                        AuthUserAddRequest.newBuilder().setName("keys").setPassword("p").build());
+        var _ = auth.roleAdd(AuthRoleAddRequest.newBuilder().setName("shop").build());
+        for (var user : List.of("keys", "reader")) {
+            var grant = AuthUserGrantRoleRequest.newBuilder().setUser(user).setRole("shop");
+            var _ = auth.userGrantRole(grant.build());
+        }
+        sql.execute("create role keys createrole");
+        assertFails(
+                "42501",
+                () -> sql.execute("set local role keys; alter role reader password 'known'"));
     }
 
     @Test

@@ -72,7 +72,7 @@ final class RolePower {
     }
 
     private Set<String> etcdRoles(Role role) {
-        return ddl.context.env().engine().cluster().etcdRoles(role.oid(), role.name());
+        return ddl.context.env().engine().cluster().etcdRoles(role.oid());
     }
 
     private boolean hasBuiltInPrivilege(CatalogView catalog) {
