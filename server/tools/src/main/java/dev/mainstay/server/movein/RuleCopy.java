@@ -30,14 +30,16 @@ final class RuleCopy {
             "SELECT rolname FROM pg_roles WHERE rolcreaterole AND NOT rolsuper ORDER BY 1";
 
     /// The rules of `pg_hba.conf` under which a right password does not open the moved database.
-    /// Each row has the rule and its line.
+    /// Each row has the rule and its line. A pattern or keyword for databases is part of the rule.
     private static final String LOGIN_BARS =
             """
-            SELECT (type, user_name, address, netmask, auth_method)::text, line_number
-            FROM pg_hba_file_rules WHERE type LIKE 'host%'
-                AND (auth_method IN ('reject', 'cert') OR options::text ~ 'clientcert=')
-                AND EXISTS (SELECT FROM unnest(database) name
-                    WHERE name = current_database() OR name ~ '^(/|all$|same(user|role|group)$)')
+            SELECT (type, scope, user_name, address, netmask, auth_method, certificate)::text,
+                line_number
+            FROM pg_hba_file_rules, unnest(database) name,
+                coalesce(substring(name FROM '^(?:/.*|same(?:user|role|group))$'), '') scope,
+                coalesce(substring(options::text FROM 'clientcert=[a-z-]+'), '') certificate
+            WHERE type LIKE 'host%' AND (auth_method IN ('reject', 'cert') OR certificate <> '')
+                AND (name IN ('all', current_database()) OR scope <> '')
             """;
 
     /// A rule that only one side has, or that has another value on each.
@@ -275,6 +277,7 @@ final class RuleCopy {
                 source.rows(LOGIN_BARS).stream()
                         .filter(row -> !present.contains(row.getFirst()))
                         .map(List::getLast)
+                        .distinct()
                         .toList();
         if (!lines.isEmpty()) {
             findings.difference(
