@@ -22,7 +22,7 @@ short() {
 short_quick() {
   local slow='**/consensus/ratis/*,**/server/group/*,**/LostHostTest*'
   slow+=',**/RoutedScriptsTest*'
-  junit -T 2 -P '!tiny' "-Dsurefire.excludes=$slow" -pl server -am test
+  junit -T 2 -P '!tiny-sql,!tiny-node' "-Dsurefire.excludes=$slow" -pl server -am test
 }
 
 # Compiles with plain javac, as bin/mainstay does, and starts the static checks. They compile
@@ -50,8 +50,7 @@ short_checks() {
 # The tests of all modules that have neither the tag `blackbox` nor the tag `long`.
 short_modules() {
   rm -f statemachine/target/unchecked/jacoco.exec
-  # Two modules at a time: the tests of the log mostly wait.
-  junit -T 2 -Djacoco.skip=false test || return 1
+  count_reports test_modules || return 1
   check has_coverage
   # A profile that is not active is no error of Maven's.
   local module
@@ -61,6 +60,19 @@ short_modules() {
       return 1
     fi
   done
+}
+
+# Maven tests a module only after all that it depends on. But the SQL engine's tests compute while
+# those of the server mostly wait, so a second Maven runs the server's beside them.
+test_modules() {
+  local lower rc=0 upper
+  lower=$(printf '**/mainstay/%s/**,' support consensus statemachine sql)
+  maven_tests -T 2 -P '!tiny-sql' "-Dsurefire.excludes=$lower**/*\$*" test >"$scratch/upper.log" &
+  upper=$!
+  maven_tests -T 2 -Djacoco.skip=false -pl consensus,sql/engine -am test || rc=1
+  wait "$upper" || rc=1
+  cat "$scratch/upper.log"
+  return $rc
 }
 
 # JaCoCo would also succeed without any data.
