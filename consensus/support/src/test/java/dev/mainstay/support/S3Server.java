@@ -53,7 +53,8 @@ public final class S3Server implements AutoCloseable {
                                 "-XX:+UseSerialGC",
                                 "-Xmx256m",
                                 "-jar",
-                                System.getProperty("mainstay.home") + "/server/copies/target/s3proxy/s3proxy.jar",
+                                System.getProperty("mainstay.home")
+                                        + "/server/copies/target/s3proxy/s3proxy.jar",
                                 "--properties",
                                 properties.toString())
                         .redirectErrorStream(true)

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("blackbox")
 class PackageNoticeTest {
 
-    private static final String OURS = "(support|consensus|statemachine|sql|client)-.*";
+    private static final String OURS = "(support|consensus|statemachine|sql|client|server)-.*";
 
     @ParameterizedTest
     @ValueSource(strings = {"server/target/lib", "jepsen/target/lib"})

@@ -89,9 +89,10 @@ class BuildTest {
     private static void createCheckout(Path folder) throws Exception {
         run(
                 folder,
-                "mkdir bin; for m in consensus/support consensus statemachine sql sql/engine"
-                        + " client client/proto server server/core server/protocols server/copies server/node server/tools;"
-                        + " do mkdir -p $m/src/main; touch $m/pom.xml $m/src/main/Plan.java; done");
+                "mkdir bin; for m in consensus/support consensus statemachine sql sql/engine client"
+                    + " client/proto server server/core server/protocols server/copies server/node"
+                    + " server/tools; do mkdir -p $m/src/main; touch $m/pom.xml"
+                    + " $m/src/main/Plan.java; done");
         for (var file : List.of("pom.xml", ".gitattributes", "bin/build-info")) {
             Files.copy(
                     CHECKOUT.resolve(file),

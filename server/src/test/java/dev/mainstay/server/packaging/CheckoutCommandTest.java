@@ -39,7 +39,12 @@ class CheckoutCommandTest {
                         "sql/engine",
                         "client",
                         "client/proto",
-                        "server/core", "server/protocols", "server/copies", "server/node", "server/tools", "server")) {
+                        "server/core",
+                        "server/protocols",
+                        "server/copies",
+                        "server/node",
+                        "server/tools",
+                        "server")) {
             touch(module + "/pom.xml", SOURCES);
             touch(module + "/src/main", SOURCES);
             var jar = module.replace("consensus/", "").replace('/', '-') + "-1.jar";

@@ -78,7 +78,9 @@ class RollingUpgradeTest {
     private static void compileNewBuild(Path into) throws Exception {
         var edits = new ArrayList<Edit>();
         try (var files = Files.walk(HOME.resolve("server"))) {
-            for (var file : files.filter(one -> one.toString().matches(".*/src/main/java/.*[.]java")).toList()) {
+            for (var file :
+                    files.filter(one -> one.toString().matches(".*/src/main/java/.*[.]java"))
+                            .toList()) {
                 var text = Files.readString(file);
                 if (text.contains(NEWEST)) {
                     var patched = text.replace(NEWEST, "(" + NEWEST + " + 1)");

@@ -96,7 +96,7 @@ class UpgradeCheckTest {
     /// Only 0.3 can create such an index, so the query reads a substitute for the catalog.
     @Test
     void anIndexWithoutEntries_isFound() throws Exception {
-        var query = matches("SELECT .*indisready", resource("cli/upgrade/from-0.3.txt")).getFirst();
+        var query = matches("SELECT .*indisready", resource("from-0.3.txt")).getFirst();
         var catalog =
                 "WITH pg_index (indexrelid, indisvalid, indisready) AS (VALUES"
                         + " (1, true, true), (2, false, false), (3, true, false)) ";
@@ -117,7 +117,7 @@ class UpgradeCheckTest {
     })
     void aBreakOfANodesConfiguration_isFound(String title, String ssl, String found)
             throws Exception {
-        var items = resource("cli/upgrade/from-0.5.txt");
+        var items = resource("from-0.5.txt");
         var query =
                 matches("(?s)" + title + ".*?\n {4}(SELECT.*?)\n\n", items)
                         .getFirst()
