@@ -1,5 +1,5 @@
 # The short form. Each part runs the function short_NAME.
-parts=(build modules blackbox checks simulation torture)
+parts=(build modules blackbox simulation checks torture)
 
 # Prints the outside programs without which a part skips some of its tests.
 short_tools() {
@@ -30,7 +30,9 @@ short_quick() {
 short_build() {
   mvn -B -ntp -T 2 -Dunchecked -DskipTests verify || { echo "the build failed" && exit 1; }
   passed=$((passed + 1))
-  nice -n 19 mvn -B -ntp --fail-at-end test-compile >"$scratch/checks.log" 2>&1 &
+  # Error Prone computes for minutes, so the second compiler pays for its time.
+  MAVEN_OPTS="${MAVEN_OPTS:-} -XX:TieredStopAtLevel=4" \
+    nice -n 19 mvn -B -ntp -T 2 --fail-at-end test-compile >"$scratch/checks.log" 2>&1 &
   checks=$!
   # The phase `test` has folders on its class path in place of jars, and would compile all again.
   export MAVEN_OPTS="${MAVEN_OPTS:-} -Dmaven.compiler.useIncrementalCompilation=false"
