@@ -22,7 +22,7 @@ short() {
 short_quick() {
   local slow='**/consensus/ratis/*,**/server/group/*,**/LostHostTest*'
   slow+=',**/RoutedScriptsTest*'
-  junit -T 2 -P '!tiny-sql,!tiny-node' "-Dsurefire.excludes=$slow" -pl server -am test
+  junit -T 2 -P '!tiny' "-Dsurefire.excludes=$slow" -pl server -am test
 }
 
 # Compiles with plain javac, as bin/mainstay does, and starts the static checks. They compile
@@ -30,9 +30,7 @@ short_quick() {
 short_build() {
   mvn -B -ntp -T 2 -Dunchecked -DskipTests verify || { echo "the build failed" && exit 1; }
   passed=$((passed + 1))
-  # Error Prone computes for minutes, so the second compiler pays for its time.
-  MAVEN_OPTS="${MAVEN_OPTS:-} -XX:TieredStopAtLevel=4" \
-    nice -n 19 mvn -B -ntp -T 2 --fail-at-end test-compile >"$scratch/checks.log" 2>&1 &
+  nice -n 19 mvn -B -ntp --fail-at-end test-compile >"$scratch/checks.log" 2>&1 &
   checks=$!
   # The phase `test` has folders on its class path in place of jars, and would compile all again.
   export MAVEN_OPTS="${MAVEN_OPTS:-} -Dmaven.compiler.useIncrementalCompilation=false"
@@ -52,7 +50,8 @@ short_checks() {
 # The tests of all modules that have neither the tag `blackbox` nor the tag `long`.
 short_modules() {
   rm -f statemachine/target/unchecked/jacoco.exec
-  count_reports test_modules || return 1
+  # Two modules at a time: the tests of the log mostly wait.
+  junit -T 2 -Djacoco.skip=false test || return 1
   check has_coverage
   # A profile that is not active is no error of Maven's.
   local module
@@ -62,19 +61,6 @@ short_modules() {
       return 1
     fi
   done
-}
-
-# Maven tests a module only after all that it depends on. But the SQL engine's tests compute while
-# those of the server mostly wait, so a second Maven runs the server's beside them.
-test_modules() {
-  local lower rc=0 upper
-  lower=$(printf '**/mainstay/%s/**,' support consensus statemachine sql)
-  maven_tests -T 2 -P '!tiny-sql' "-Dsurefire.excludes=$lower**/*\$*" test >"$scratch/upper.log" &
-  upper=$!
-  maven_tests -T 2 -Djacoco.skip=false -pl consensus,sql/engine -am test || rc=1
-  wait "$upper" || rc=1
-  cat "$scratch/upper.log"
-  return $rc
 }
 
 # JaCoCo would also succeed without any data.

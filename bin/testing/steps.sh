@@ -94,18 +94,12 @@ check() {
   if "$@"; then passed=$((passed + 1)); else failed+=("$*"); fi
 }
 
-# Runs Maven, and counts its tests.
-junit() { count_reports maven_tests "$@"; }
-
-# A failed test must not keep the tests of later modules from running. The reports count it.
-maven_tests() { mvn -B -ntp -Dunchecked -Dmaven.test.failure.ignore "$@" | tee -a "$scratch/maven.log"; }
-
-# Runs a command that calls maven_tests, and counts the tests in the reports that Surefire writes meanwhile.
-count_reports() {
+# Runs Maven, and counts the tests in the reports that Surefire writes meanwhile.
+junit() {
   local rc=0 outcome test
   touch "$scratch/began"
-  : >"$scratch/maven.log"
-  "$@" || rc=1
+  # A failed test must not keep the tests of later modules from running. The reports count it.
+  mvn -B -ntp -Dunchecked -Dmaven.test.failure.ignore "$@" | tee "$scratch/maven.log" || rc=1
   # With maven.test.failure.ignore, Maven succeeds although a test's JVM has died and left no report.
   ! grep -qE 'ERROR.*(forked VM terminated|error in the forked process|timeout in the fork)' "$scratch/maven.log" || rc=1
   while read -r outcome test; do

@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>dev.mainstay</groupId><artifactId>parent</artifactId><version>0.6.0</version><relativePath>../..</relativePath></parent>
   <artifactId>server-copies</artifactId>
-  <properties><test.forks>3</test.forks><maven.test.skip>false</maven.test.skip></properties>
+  <properties><test.forks>2</test.forks><maven.test.skip>false</maven.test.skip></properties>
   <dependencies>
     <dependency><groupId>dev.mainstay</groupId><artifactId>server-protocols</artifactId></dependency>
     <dependency><groupId>dev.mainstay</groupId><artifactId>support</artifactId></dependency>

@@ -44,7 +44,7 @@
   <profiles>
     <profile>
       <!-- Runs these tests a second time with tiny thresholds, unless -Dtest chooses the tests. -->
-      <id>tiny-node</id>
+      <id>tiny</id>
       <activation><property><name>!test</name></property></activation>
       <build>
         <plugins>

@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>dev.mainstay</groupId><artifactId>parent</artifactId><version>0.6.0</version><relativePath>../..</relativePath></parent>
   <artifactId>server-tools</artifactId>
-  <properties><test.forks>3</test.forks></properties>
+  <properties><test.forks>2</test.forks></properties>
   <dependencies>
     <dependency><groupId>dev.mainstay</groupId><artifactId>server-copies</artifactId></dependency>
     <dependency><groupId>dev.mainstay</groupId><artifactId>server-node</artifactId><scope>test</scope></dependency>
