@@ -41,6 +41,18 @@ public final class BackupSource {
         }
     }
 
+    /// Returns whether `file` holds the keys of an etcd, and no backup of a cluster of ours.
+    public static boolean isOfEtcd(Path file) throws IOException {
+        if (isOwn(file)) {
+            return false;
+        }
+        try (var snapshot = open(file)) {
+            return currentBackup(file, snapshot).isEmpty();
+        } catch (IOException e) {
+            throw named(file, e);
+        }
+    }
+
     /// Restores `file` into `directory` as the state of a new cluster, and returns the id of the
     /// cluster that it is from; empty for a snapshot of etcd.
     public static OptionalLong restore(Path file, Path directory) throws IOException {

@@ -95,6 +95,8 @@ class EtcdSnapshotTest {
             assertThat(accounts).isEqualTo(EtcdAuthBuckets.read(original));
             assertThat(accounts.users().getFirst().getPassword().toStringUtf8()).startsWith("$2a$");
             var ours = new EtcdSnapshot(() -> store, new SqlAccounts(), 7, folder).create().file();
+            assertThat(BackupSource.isOfEtcd(file)).isTrue();
+            assertThat(BackupSource.isOfEtcd(ours)).isFalse();
             try (var back = new BoltReader(ours)) {
                 assertThat(EtcdAuthBuckets.read(back)).isEqualTo(accounts);
             }

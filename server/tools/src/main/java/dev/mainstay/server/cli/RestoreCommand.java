@@ -176,6 +176,10 @@ final class RestoreCommand implements Callable<Integer> {
             Terminal.print("%s is whole: %s".formatted(file, BackupSource.check(file)));
             return 0;
         }
+        if (BackupSource.isOfEtcd(file)) {
+            // There is no original that the new cluster could stop, or run beside.
+            return restore(asked, InitialState.ofBackup(file));
+        }
         return restore(asked, InitialState.ofBackup(file, nextEpoch(asked)));
     }
 
