@@ -30,7 +30,7 @@ short_quick() {
 short_build() {
   mvn -B -ntp -T 2 -Dunchecked -DskipTests verify || { echo "the build failed" && exit 1; }
   passed=$((passed + 1))
-  nice -n 19 mvn -B -ntp --fail-at-end test-compile >"$scratch/checks.log" 2>&1 &
+  nice -n 19 mvn -B -ntp -T 2 --fail-at-end test-compile >"$scratch/checks.log" 2>&1 &
   checks=$!
   # The phase `test` has folders on its class path in place of jars, and would compile all again.
   export MAVEN_OPTS="${MAVEN_OPTS:-} -Dmaven.compiler.useIncrementalCompilation=false"
