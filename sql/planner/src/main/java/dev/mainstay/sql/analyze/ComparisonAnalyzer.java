@@ -103,8 +103,10 @@ final class ComparisonAnalyzer {
     private static Expr distinct(
             QueryScope scope, List<String> name, Expr left, Expr right, int location) {
         var call =
-                scope.analysis.operators.call(
-                        OperatorForm.IS_DISTINCT_FROM, name, left, right, location);
+                scope.analysis
+                        .operators
+                        .implied()
+                        .call(OperatorForm.IS_DISTINCT_FROM, name, left, right, location);
         if (call.type() != Oids.BOOL) {
             throw mustYieldBoolean("IS DISTINCT FROM", location);
         }
@@ -114,7 +116,7 @@ final class ComparisonAnalyzer {
     /// Stored SQL may have bound the name of the operator.
     private static List<String> impliedName(AExpr operation) {
         var name = operation.name();
-        return name.isEmpty() ? OperatorLookup.IMPLIED_EQUAL : OperatorLookup.implied(name);
+        return name.isEmpty() ? List.of("=") : name;
     }
 
     private static SqlException mustYieldBoolean(String construct, int location) {
@@ -144,8 +146,10 @@ final class ComparisonAnalyzer {
         var name = impliedName(operation);
         var call =
                 (Expr.OperatorCall)
-                        scope.analysis.operators.call(
-                                OperatorForm.NULLIF, name, left, right, location);
+                        scope.analysis
+                                .operators
+                                .implied()
+                                .call(OperatorForm.NULLIF, name, left, right, location);
         if (call.type() != Oids.BOOL) {
             throw mustYieldBoolean("NULLIF", location);
         }

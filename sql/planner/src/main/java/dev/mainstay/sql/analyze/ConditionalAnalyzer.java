@@ -29,11 +29,9 @@ final class ConditionalAnalyzer {
             if (operand != null) {
                 var value = new Expr.CaseValue(operand.type(), operand.typmod());
                 condition =
-                        analysis.operators.call(
-                                OperatorLookup.IMPLIED_EQUAL,
-                                value,
-                                condition,
-                                when.location() + 1);
+                        analysis.operators
+                                .implied()
+                                .call(List.of("="), value, condition, when.location() + 1);
             }
             conditions.add(analysis.coercions.toBoolean(condition, "CASE/WHEN"));
             results.add(ExpressionAnalyzer.analyze(scope, when.result()));

@@ -145,11 +145,14 @@ final class JoinAnalyzer {
             var a = left.top().columns().get(find(left.top(), name, "left"));
             var b = right.top().columns().get(find(right.top(), name, "right"));
             var equal =
-                    scope.analysis.operators.call(
-                            OperatorLookup.IMPLIED_EQUAL,
-                            ColumnLookup.variable(a, 0, 0),
-                            ColumnLookup.variable(b, 0, 0),
-                            0);
+                    scope.analysis
+                            .operators
+                            .implied()
+                            .call(
+                                    List.of("="),
+                                    ColumnLookup.variable(a, 0, 0),
+                                    ColumnLookup.variable(b, 0, 0),
+                                    0);
             conditions.add(scope.analysis.coercions.toBoolean(equal, "JOIN/USING"));
             merge(name, a, b);
         }

@@ -14,32 +14,31 @@ import dev.mainstay.sql.query.OperatorForm;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Resolves an operator by its name and operand types, and builds the call. PostgreSQL:
 /// `parse_oper.c`.
 final class OperatorLookup {
 
-    /// The names of operators that a statement cannot qualify one by one: those of IS DISTINCT
-    /// FROM, NULLIF, CASE, USING and row comparisons. They are told from written names by their
-    /// identity.
-    private static final Map<List<String>, List<String>> IMPLIED =
-            Stream.of("=", "<>", "<", "<=", ">", ">=")
-                    .map(List::of)
-                    .collect(Collectors.toUnmodifiableMap(name -> name, name -> name));
-
-    static final List<String> IMPLIED_EQUAL = implied(List.of("="));
-
     private final AnalysisState analysis;
     private final TypeCatalog types;
+    private final boolean isImplied;
 
     OperatorLookup(AnalysisState analysis) {
+        this(analysis, false);
+    }
+
+    private OperatorLookup(AnalysisState analysis, boolean isImplied) {
         this.analysis = analysis;
         this.types = analysis.types;
+        this.isImplied = isImplied;
+    }
+
+    /// Returns a lookup for the operators that a statement cannot qualify one by one: those of IS
+    /// DISTINCT FROM, NULLIF, CASE, USING and row comparisons.
+    OperatorLookup implied() {
+        return new OperatorLookup(analysis, true);
     }
 
     /// Builds an operator call. `left` is null for a prefix operator.
@@ -121,11 +120,6 @@ final class OperatorLookup {
                 convert(left, declared[0]),
                 convert(right, wanted),
                 location);
-    }
-
-    /// Marks the name of a comparison as implied, unless it is qualified or bound.
-    static List<String> implied(List<String> name) {
-        return IMPLIED.getOrDefault(name, name);
     }
 
     private static SqlException wrongObject(String message, int location) {
@@ -242,7 +236,7 @@ final class OperatorLookup {
             analysis.reportSchema(schema);
             return OperatorCatalog.visible(catalog, name.getLast(), List.of(namespace));
         }
-        if (analysis.isStoredText() || isImpliedWithoutPath(name)) {
+        if (analysis.isStoredText() || isImpliedWithoutPath()) {
             // An implied name has no place for the schema of `citext`'s operator.
             return OperatorCatalog.named(catalog, name.getLast()).stream()
                     .filter(operator -> BuiltInOperators.of(operator.oid()) != null)
@@ -252,12 +246,10 @@ final class OperatorLookup {
                 catalog, name.getLast(), OperatorCatalog.searchPath(catalog, analysis.searchPath));
     }
 
-    /// Returns whether the name is an implied one in DDL that runs with an empty search path. Such
-    /// DDL qualifies every name that it can, and casts the operands if it means another operator.
-    @SuppressWarnings("ReferenceEquality")
-    private boolean isImpliedWithoutPath(List<String> name) {
-        return name == IMPLIED.get(name)
-                && analysis.context.isOfDdl()
-                && analysis.catalog.creationNamespace() == 0;
+    /// Returns whether the operator is an implied one in DDL that runs with an empty search path.
+    /// Such DDL qualifies every name that it can, and casts the operands if it means another
+    /// operator.
+    private boolean isImpliedWithoutPath() {
+        return isImplied && analysis.context.isOfDdl() && analysis.catalog.creationNamespace() == 0;
     }
 }

@@ -24,9 +24,14 @@ final class RowComparisonAnalyzer {
             throw SqlErrors.notSupported("cannot compare rows of zero length").at(location);
         }
         var pairs = new ArrayList<Expr>(left.size());
-        var each = left.size() == 1 ? name : OperatorLookup.implied(name);
+        var lookup =
+                left.size() == 1 ? scope.analysis.operators : scope.analysis.operators.implied();
         for (int i = 0; i < left.size(); i++) {
-            pairs.add(pair(scope, each, left.get(i), right.get(i), location));
+            pairs.add(
+                    checked(
+                            scope,
+                            lookup.call(name, left.get(i), right.get(i), location),
+                            location));
         }
         if (pairs.size() == 1) {
             return pairs.getFirst();
@@ -60,9 +65,7 @@ final class RowComparisonAnalyzer {
         return SqlErrors.syntax("unequal number of entries in row expressions").at(location);
     }
 
-    private static Expr pair(
-            QueryScope scope, List<String> name, Expr left, Expr right, int location) {
-        var call = scope.analysis.operators.call(name, left, right, location);
+    private static Expr checked(QueryScope scope, Expr call, int location) {
         if (call.type() != Oids.BOOL) {
             throw SqlErrors.typeMismatch(
                             "row comparison operator must yield type boolean, not type "
