@@ -93,17 +93,7 @@ final class SessionCommits {
                         && (statement instanceof VariableSetStmt
                                 || statement instanceof SelectStmt);
         lastKey = text;
-        var key = key(text);
-        try {
-            begunKeys().add(key);
-        } catch (SqlException e) {
-            if (e.state() != SqlState.UNIQUE_VIOLATION || key.isRecordedWithoutChanges()) {
-                throw e;
-            }
-            // The SDK of release 0.5 would report the error as "not committed", and looks for
-            // this warning. The next statement or COMMIT fails.
-            context.warn(SqlState.WARNING, "the transaction \"" + text + "\" was committed before");
-        }
+        begunKeys().add(key(text));
     }
 
     /// See [Session#nameCommit].

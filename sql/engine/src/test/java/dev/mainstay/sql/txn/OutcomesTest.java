@@ -258,14 +258,12 @@ class OutcomesTest {
         assertThat(ask(statement)).startsWith("! 22023 ");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"insert into payment values (2)", "commit"})
-    void aRepeatWithAKeyOfTheSdk_failsOnlyAfterItsSet(String next) {
+    @Test
+    void aRepeatWithAKeyOfTheSdk_failsAtItsSet() {
         var begin = "begin; set local ha.idempotency_key = 'ha.if_written:k'";
         ask(begin + "; insert into payment values (1); commit");
 
-        assertThat(client.ask(session, begin)).isEqualTo("BEGIN\nSET\n");
-        assertRepeat(next);
+        assertRepeat(begin);
     }
 
     private void assertRepeat(String text) {

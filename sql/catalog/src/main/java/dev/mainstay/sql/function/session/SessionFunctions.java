@@ -89,7 +89,7 @@ public final class SessionFunctions {
 
     private static void registerOutcomes(Builtins builtins) {
         builtins.one("pg_xact_status", (call, id) -> backend(call).transactionStatus(int8(id)))
-                // NULL, because the SDK of release 0.5 would take "unknown" for a rollback.
+                // NULL where the outcome is unknown, so that no comparison with a word holds.
                 .one("ha_outcome", (call, key) -> backend(call).outcome(of(key).toString(), 0))
                 .two(
                         "ha_outcome_since",
