@@ -5,23 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.jepsen.cluster.Await;
 import dev.mainstay.jepsen.cluster.ExternalCommand;
-import dev.mainstay.jepsen.cluster.MainstayCluster;
-import dev.mainstay.jepsen.cluster.PostgresServers;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.FutureTask;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -31,11 +18,7 @@ import org.junit.jupiter.api.Test;
 @Tag("blackbox")
 @Tag("long")
 @Tag("replication")
-class MoveInTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(30);
-    private static final Path PROGRAM =
-            Path.of(System.getProperty("mainstay.home", ""), "bin/mainstay");
-
+class MoveInTest extends MoveServers {
     private static final String BALANCES =
             """
             SELECT (SELECT sum(abalance) FROM pgbench_accounts) UNION ALL
@@ -47,32 +30,6 @@ class MoveInTest {
     private static final String LEFT_ON_SOURCE =
             "SELECT slot_name FROM pg_replication_slots WHERE database = current_database()"
                     + " UNION ALL SELECT pubname FROM pg_publication WHERE pubname ~ 'move_in'";
-
-    @SuppressWarnings("NullAway.Init")
-    private static PostgresServers postgres;
-
-    @SuppressWarnings("NullAway.Init")
-    private static MainstayCluster cluster;
-
-    @BeforeAll
-    static void start() throws IOException {
-        // The timer of authentication_timeout also ends a post_auth_delay.
-        postgres =
-                PostgresServers.start(
-                        0,
-                        "wal_level=logical",
-                        "max_prepared_transactions=2",
-                        "authentication_timeout=600");
-        postgres.addLocale("ja_JP");
-        cluster = MainstayCluster.startCalm(Integer.getInteger("nodes", 3));
-    }
-
-    @AfterAll
-    static void stop() throws IOException {
-        try (var _ = postgres) {
-            cluster.close();
-        }
-    }
 
     @Test
     @Tag("release")
@@ -277,151 +234,6 @@ class MoveInTest {
                 .containsExactly("45");
         assertThat(move.onTarget("SELECT relname FROM pg_class WHERE relname ~ '^(cache|by_key)'"))
                 .isEmpty();
-    }
-
-    @Test
-    void rulesThatChangeDuringTheMove_holdOnTheTarget() throws Exception {
-        var move = new Move("ruled", MoveSchemas.RULES);
-        move.succeeds();
-        move.onSource(MoveSchemas.RULE_CHANGES);
-        assertThat(move.fails("--cut-over"))
-                .contains("public.pay: only the target has SELECT for r_admins");
-        move.onSource("GRANT SELECT ON pay TO r_admins");
-
-        assertThat(move.succeeds("--cut-over"))
-                .contains(
-                        "Now as on the source: ",
-                        "LOGIN of role r_former",
-                        "pg_hba.conf: not copied");
-
-        move.openSourceToRead();
-        for (var query :
-                List.of(
-                        """
-                        SELECT concat(rolname, rolsuper, rolcanlogin, rolinherit, rolbypassrls,
-                            rolconnlimit, rolpassword, rolvaliduntil < now())
-                        FROM pg_authid WHERE rolname ~ '^r_'
-                        """,
-                        """
-                        SELECT concat(roleid::regrole, member::regrole, admin_option)
-                        FROM pg_auth_members WHERE pg_get_userbyid(member) ~ '^r_'
-                        """,
-                        "SELECT unnest(datacl)::text FROM pg_database WHERE datname = 'ruled'",
-                        """
-                        SELECT setting FROM pg_db_role_setting, unnest(setconfig) setting
-                        WHERE setting ~ '^(app\\.[xy]|search_path=a)'
-                        """)) {
-            assertThat(move.onTarget(query))
-                    .as(query)
-                    .containsExactlyInAnyOrderElementsOf(move.onSource(query));
-        }
-    }
-
-    @Test
-    void aRoleThatTheTargetHasOtherwise_andARuleThatItRefuses_stopTheMove() throws Exception {
-        var move =
-                new Move(
-                        "contested",
-                        """
-                        CREATE ROLE c_group; CREATE ROLE c_both; CREATE TABLE t (n int PRIMARY KEY);
-                        ALTER ROLE c_both SET app.tenant = 7;
-                        SET password_encryption = md5; CREATE ROLE c_md5 LOGIN PASSWORD 'old'
-                        """);
-        query(
-                cluster.sqlPort(0),
-                "postgres",
-                "CREATE ROLE c_group; CREATE ROLE c_both LOGIN IN ROLE c_group");
-        try {
-            assertThat(move.fails("--check"))
-                    .contains(
-                            "error: LOGIN of role c_both: is only on the target",
-                            "error: membership of c_both in c_group: is only on the target",
-                            "error: password of role c_md5: cannot be carried over: MD5");
-
-            move.succeeds(
-                    "--cut-over",
-                    "--leave-out",
-                    "role c_both",
-                    "--leave-out",
-                    "password of role c_md5");
-
-            try (var session = connect(nodes(), "contested", "&user=c_both")) {
-                assertThat(query(session, "SHOW app.tenant")).containsExactly("7");
-            }
-        } finally {
-            // The other tests move all roles of the source too.
-            for (int port : List.of(postgres.port(0), cluster.sqlPort(0))) {
-                query(port, "postgres", "DROP ROLE IF EXISTS c_both, c_group, c_md5");
-            }
-        }
-    }
-
-    @Test
-    void aRuleOfTheSourceThatKeepsARoleOut_stopsTheMove() throws Exception {
-        var move = new Move("guarded", "CREATE TABLE t (n int PRIMARY KEY)");
-        var file = Path.of(move.onSource("SHOW hba_file").getFirst());
-        var rules = Files.readString(file);
-        Files.writeString(
-                file, "host guarded former all reject\nhost other all all reject\n" + rules);
-        try {
-            assertThat(move.fails("--check"))
-                    .contains(
-                            "error: pg_hba.conf: the target lacks the rules in these lines, which"
-                                    + " keep clients out: 1. ");
-            assertThat(move.succeeds("--check", "--leave-out", "pg_hba.conf"))
-                    .contains("pg_hba.conf: left out");
-        } finally {
-            Files.writeString(file, rules);
-        }
-    }
-
-    @Test
-    void theSettingsOfTheSourcesServer_becomeThoseOfTheDatabase() throws Exception {
-        var move =
-                new Move(
-                        "configured",
-                        """
-                        CREATE MATERIALIZED VIEW noon AS SELECT timestamptz '2030-02-01 12:00Z'::text;
-                        ALTER ROLE postgres IN DATABASE configured SET DateStyle = 'ISO, YMD';
-                        CREATE ROLE s_user LOGIN
-                        """);
-        try {
-            alterSystem("SET TimeZone = 'Europe/Berlin'", "SET DateStyle = 'German'");
-            move.succeeds();
-            alterSystem(
-                    "SET default_transaction_isolation = serializable",
-                    "SET search_path = a, \"B\"",
-                    "SET idle_in_transaction_session_timeout = '1h'",
-                    "SET work_mem = '5MB'");
-
-            assertThat(move.succeeds("--cut-over")).containsPattern("not copied: .*work_mem");
-        } finally {
-            alterSystem("RESET ALL");
-        }
-
-        var question =
-                """
-                SELECT concat_ws('|', timestamptz '2030-02-01 12:00Z', date '03/04/2030', (TABLE public.noon),
-                    current_setting('transaction_isolation'), current_setting('search_path'),
-                    current_setting('idle_in_transaction_session_timeout'))
-                """;
-        move.onTarget("GRANT SELECT ON public.noon TO s_user");
-        var target = "postgresql://s_user@" + nodes() + "/configured";
-        assertThat(ExternalCommand.run(List.of("psql", "-XAtc", question, target), PATIENCE).out())
-                .isEqualTo(
-                        "01.02.2030 13:00:00 CET|03.04.2030|01.02.2030 13:00:00 CET|serializable|a,"
-                                + " \"B\"|1h\n");
-    }
-
-    /// Uses psql, because the driver leaves a session whose date style changes.
-    private static void alterSystem(String... changes) throws IOException {
-        var source = "postgresql://postgres@127.0.0.1:" + postgres.port(0) + "/postgres";
-        var line = new ArrayList<>(List.of("psql", "-X", "-v", "ON_ERROR_STOP=1", source));
-        for (var change : changes) {
-            line.addAll(List.of("-c", "ALTER SYSTEM " + change));
-        }
-        line.addAll(List.of("-c", "SELECT pg_reload_conf()"));
-        assertThat(ExternalCommand.run(line, PATIENCE).exit()).isZero();
     }
 
     @Test
@@ -691,129 +503,5 @@ class MoveInTest {
             }
         }
         assertThat(running.waitFor()).isZero();
-    }
-
-    private static void awaitOnServer(String condition) {
-        await(postgres.port(0), "postgres", condition);
-    }
-
-    private static void await(int port, String database, String condition) {
-        Await.until(
-                condition,
-                Duration.ofMinutes(3),
-                () -> {
-                    try {
-                        return query(port, database, condition).contains("t");
-                    } catch (SQLException e) {
-                        throw new IllegalStateException(e);
-                    }
-                });
-    }
-
-    /// The move of one database, which the constructor creates on the source.
-    private static final class Move {
-        private final String database;
-
-        /// The role as which the command logs in to the source.
-        String user = "postgres";
-
-        Move(String database, String schema) throws SQLException {
-            this(database, "", schema);
-        }
-
-        /// @param options those of CREATE DATABASE
-        Move(String database, String options, String schema) throws SQLException {
-            this.database = database;
-            query(postgres.port(0), "postgres", "CREATE DATABASE " + database + " " + options);
-            onSource(schema);
-        }
-
-        List<String> onSource(String sql) throws SQLException {
-            return query(postgres.port(0), database, sql);
-        }
-
-        List<String> onTarget(String sql) throws SQLException {
-            return query(cluster.sqlPort(0), database, sql);
-        }
-
-        void awaitOnTarget(String condition) {
-            await(cluster.sqlPort(0), database, condition);
-        }
-
-        Connection connectToSource(String options) throws SQLException {
-            return connect("127.0.0.1:" + postgres.port(0), database, options);
-        }
-
-        void openSourceToRead() throws SQLException {
-            query(
-                    postgres.port(0),
-                    "postgres",
-                    "ALTER DATABASE " + database + " ALLOW_CONNECTIONS true");
-        }
-
-        Process start(String... options) throws IOException {
-            return new ProcessBuilder(line(options))
-                    .redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                    .start();
-        }
-
-        String succeeds(String... options) throws IOException {
-            return run(0, options);
-        }
-
-        String fails(String... options) throws IOException {
-            return run(1, options);
-        }
-
-        private List<String> line(String... options) {
-            var source =
-                    "postgresql://%s@127.0.0.1:%d/%s".formatted(user, postgres.port(0), database);
-            var line =
-                    new ArrayList<>(
-                            List.of(PROGRAM.toAbsolutePath().toString(), "move-in", source));
-            line.addAll(List.of("--to", "postgresql://postgres@" + nodes()));
-            line.addAll(List.of(options));
-            return line;
-        }
-
-        private String run(int exit, String... options) throws IOException {
-            var ran = ExternalCommand.run(line(options), Map.of(), "", PATIENCE);
-            var output = ran.out() + ran.err();
-            assertThat(ran.exit()).as(output).isEqualTo(exit);
-            return output;
-        }
-    }
-
-    private static String nodes() {
-        return IntStream.range(0, cluster.size())
-                .mapToObj(node -> "127.0.0.1:" + cluster.sqlPort(node))
-                .collect(Collectors.joining(","));
-    }
-
-    private static Connection connect(String hosts, String database, String options)
-            throws SQLException {
-        return DriverManager.getConnection(
-                "jdbc:postgresql://%s/%s?user=postgres&preferQueryMode=simple%s"
-                        .formatted(hosts, database, options));
-    }
-
-    /// Returns the first column of the first statement's rows, if it has any.
-    private static List<String> query(int port, String database, String sql) throws SQLException {
-        try (var connection =
-                connect("127.0.0.1:" + port, database, "&options=-c+ha.route=leader")) {
-            return query(connection, sql);
-        }
-    }
-
-    static List<String> query(Connection connection, String sql) throws SQLException {
-        try (var statement = connection.createStatement()) {
-            var values = new ArrayList<String>();
-            var rows = statement.execute(sql) ? statement.getResultSet() : null;
-            while (rows != null && rows.next()) {
-                values.add(rows.getString(1));
-            }
-            return values;
-        }
     }
 }

@@ -33,7 +33,7 @@ final class ProbingClient implements Runnable {
             try (var session = connector.connect()) {
                 while (!Thread.currentThread().isInterrupted()) {
                     acknowledged.addAll(
-                            MoveInTest.query(
+                            MoveServers.query(
                                     session, "INSERT INTO probe DEFAULT VALUES RETURNING id"));
                     gapMax = Math.max(gapMax, System.nanoTime() - last);
                     last = System.nanoTime();

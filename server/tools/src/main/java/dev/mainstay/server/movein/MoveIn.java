@@ -319,7 +319,8 @@ public final class MoveIn implements AutoCloseable {
         new SchemaLoad(into, findings).run(schema, options.leftOut());
         // A setting may name an object of the schema.
         rules.apply();
-        rules.reportDifferences(findings);
+        rules.reportDifferences(target.address().database(), findings);
+        rules.checkCustomSettings(schema, findings);
         rules.reportOmissions(findings);
         PrivilegeComparison.run(source, into, findings);
     }

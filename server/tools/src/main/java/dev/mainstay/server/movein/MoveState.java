@@ -44,13 +44,16 @@ record MoveState(boolean isSwitched, String source, String schemaDigest) {
         return new MoveState(true, source, schemaDigest);
     }
 
-    /// Stores the state. Until the switch, new sessions of the target are read-only.
+    /// Stores the state. Until the switch, new sessions of the target are read-only, and only
+    /// superusers get one: the target has the live rows, but not the source's newest roles.
     void write(SqlConnection target) {
         var text = String.join(" ", isSwitched ? SWITCHED : "copying", source, schemaDigest);
         target.execute(
-                "ALTER DATABASE %1$s SET %2$s TO %3$s; ALTER DATABASE %1$s SET %4$s TO %5$s"
+                "%1$s %2$s TO %3$s; %1$s %4$s TO %5$s; %1$s ha.superusers_only TO %5$s"
                         .formatted(
-                                identifier(target.address().database()),
+                                "ALTER DATABASE "
+                                        + identifier(target.address().database())
+                                        + " SET",
                                 SETTING,
                                 literal(text),
                                 SourceAccess.READ_ONLY,

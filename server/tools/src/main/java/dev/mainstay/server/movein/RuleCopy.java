@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -29,18 +30,9 @@ final class RuleCopy {
     private static final String CREATORS =
             "SELECT rolname FROM pg_roles WHERE rolcreaterole AND NOT rolsuper ORDER BY 1";
 
-    /// The rules of `pg_hba.conf` under which a right password does not open the moved database.
-    /// Each row has the rule and its line. A pattern or keyword for databases is part of the rule.
-    private static final String LOGIN_BARS =
-            """
-            SELECT (type, scope, user_name, address, netmask, auth_method, certificate)::text,
-                line_number
-            FROM pg_hba_file_rules, unnest(database) name,
-                coalesce(substring(name FROM '^(?:/.*|same(?:user|role|group))$'), '') scope,
-                coalesce(substring(options::text FROM 'clientcert=[a-z-]+'), '') certificate
-            WHERE type LIKE 'host%' AND (auth_method IN ('reject', 'cert') OR certificate <> '')
-                AND (name IN ('all', current_database()) OR scope <> '')
-            """;
+    private static final Pattern CUSTOM_SETTING =
+            Pattern.compile(
+                    "current_setting\\s*\\(\\s*'+(\\w+\\.[\\w.]+)'", Pattern.CASE_INSENSITIVE);
 
     /// A rule that only one side has, or that has another value on each.
     private record Difference(String name, @Nullable Rule wanted, @Nullable Rule found) {
@@ -112,7 +104,7 @@ final class RuleCopy {
         var rules = new RuleCopy(source, target, leftOut);
         target.execute("BEGIN");
         rules.apply();
-        rules.reportDifferences(findings);
+        rules.reportDifferences(target.address().database(), findings);
         target.execute(findings.errors() == 0 ? "COMMIT" : "ROLLBACK");
         findings.requireNoErrors(
                 "the target cannot get the source's rules, so there is no cut-over. Remove the"
@@ -218,7 +210,9 @@ final class RuleCopy {
     }
 
     /// Reports each rule that still differs.
-    void reportDifferences(Findings findings) {
+    ///
+    /// @param database the name of the target's database, which a check has not created yet
+    void reportDifferences(String database, Findings findings) {
         for (var difference : differences()) {
             var refusal = refusals.get(difference.name);
             if (refusal != null || difference.roles().isEmpty()) {
@@ -242,7 +236,7 @@ final class RuleCopy {
             }
         }
         checkCreators(findings);
-        checkLogins(findings);
+        LoginComparison.run(source, target, database, kept, findings);
         var found = RuleReader.ofTarget(target, hasPasswords);
         for (var name : leftOut) {
             if ((wanted.containsKey(name) || found.containsKey(name)) && !findings.mentions(name)) {
@@ -268,31 +262,29 @@ final class RuleCopy {
         }
     }
 
-    private void checkLogins(Findings findings) {
-        if (!source.isTrue("SELECT has_table_privilege('pg_hba_file_rules', 'select')")) {
+    /// Reports the custom settings that the schema reads, and that the source's server may set in
+    /// files which its user cannot read.
+    void checkCustomSettings(List<SchemaStep> schema, Findings findings) {
+        if (ServerSettings.canReadFiles(source)) {
             return;
         }
-        var present = target.column(LOGIN_BARS);
-        var lines =
-                source.rows(LOGIN_BARS).stream()
-                        .filter(row -> !present.contains(row.getFirst()))
-                        .map(List::getLast)
-                        .distinct()
-                        .toList();
-        if (!lines.isEmpty()) {
-            findings.difference(
-                    "pg_hba.conf",
-                    "the target lacks the rules in these lines, which keep clients out: %s. Give its nodes these rules in security.hba_file"
-                            .formatted(String.join(", ", lines)));
-        }
+        schema.stream()
+                .flatMap(step -> CUSTOM_SETTING.matcher(step.sql()).results())
+                .map(found -> found.group(1))
+                .distinct()
+                .filter(name -> !wanted.containsKey(RuleReader.settingName(name)))
+                .filter(name ->
+                        source.isTrue(
+                                "SELECT current_setting(%s, true) <> ''".formatted(literal(name))))
+                .forEach(name ->
+                        findings.difference(
+                                RuleReader.settingName(name),
+                                "only a superuser can tell whether the server sets it: set it on"
+                                        + " the source with ALTER DATABASE"));
     }
 
     /// Reports what no move carries over.
     void reportOmissions(Findings findings) {
-        findings.warning(
-                "pg_hba.conf",
-                "not copied, nor are pg_ident.conf and the certificates: give the nodes their rules"
-                        + " in security.hba_file before the cut-over");
         if (!hasPasswords) {
             findings.warning("roles", "their passwords cannot be read: set them on the target");
         }

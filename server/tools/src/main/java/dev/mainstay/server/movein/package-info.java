@@ -5,7 +5,7 @@
 ///   [MoveInFailure].
 /// - What is moved: [SourceTable], [SourceLocale], [SchemaStep], [SchemaDump], [VersionSettings].
 /// - The rules beside the schema: [RuleCopy], [Rule], [RuleReader], [ServerSettings],
-///   [PrivilegeComparison].
+///   [PrivilegeComparison], [LoginComparison].
 /// - What cannot be moved: [Findings], [SourceChecks], [MissingCalls], [ValueChecks], [SchemaLoad].
 /// - Rows: [Publications], [Replication], [MoveState], [MoveLock].
 /// - The cut-over: [CutOver], [WritePause], [SourceAccess], [SchemaVersion], [SequenceCopy].

@@ -43,6 +43,14 @@ public final class SessionStartup {
             context.settings.setDefaultUnchecked(name, context.settings.get(name));
         }
         applyStored(catalog, role);
+        if (!role.isSuperuser() && context.settings.isOn("ha.superusers_only")) {
+            // After this error, and after no other, libpq tries the next host.
+            throw new SqlException(
+                            SqlState.CANNOT_CONNECT_NOW,
+                            "database \"%s\" admits only superusers now"
+                                    .formatted(context.login.database()))
+                    .withHint("mainstay move-in sets ha.superusers_only until the cut-over.");
+        }
         try {
             context.identity.checkRole(catalog, context.settings.get("role"));
         } catch (SqlException e) {
