@@ -141,7 +141,7 @@ class MoveRulesTest extends MoveServers {
         try {
             Files.writeString(file, settings + "\napp.region = north\n");
             move.onSource("SELECT pg_reload_conf()");
-            awaitOnServer("current_setting('app.region', true) = 'north'");
+            awaitOnServer("SELECT (current_setting('app.region', true) = 'north') IS TRUE");
 
             assertThat(move.fails("--check"))
                     .contains("error: setting app.region: only a superuser");
