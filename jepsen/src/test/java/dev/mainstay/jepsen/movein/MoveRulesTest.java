@@ -25,6 +25,11 @@ class MoveRulesTest extends MoveServers {
         move.onSource(MoveSchemas.RULE_CHANGES);
         assertThatThrownBy(() -> connect(nodes(), "ruled", "&user=r_lead").close())
                 .hasMessageContaining("admits only superusers");
+        var both =
+                "postgresql://r_lead@%s,127.0.0.1:%d/ruled?target_session_attrs=read-write"
+                        .formatted(nodes(), postgres.port(0));
+        var port = ExternalCommand.run(List.of("psql", "-XAtc", "SHOW port", both), PATIENCE);
+        assertThat(port.out().strip()).as(port.err()).isEqualTo("" + postgres.port(0));
         query(
                 cluster.sqlPort(0),
                 "postgres",
@@ -112,6 +117,9 @@ class MoveRulesTest extends MoveServers {
                     file,
                     "host other all all reject\nhost all g_former 10.0.0.0/8 reject\n" + rules);
             move.succeeds("--check");
+
+            Files.writeString(file, "host all all all nonsense\n" + rules);
+            assertThat(move.fails("--check")).contains("line 1 of the source's has an error");
 
             Files.writeString(file, "host guarded +g_group 127.0.0.0/24 reject\n" + rules);
             assertThat(move.fails("--check"))

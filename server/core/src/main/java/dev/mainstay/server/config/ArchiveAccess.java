@@ -61,7 +61,7 @@ public record ArchiveAccess(
                         "false",
                         "Marks a timeline that this cluster begins as a trial, which a restore"
                                 + " takes only with --timeline. A local cluster that begins with"
-                                + " restored data sets it."),
+                                + " restored data sets it, unless you pass --replace."),
                 new NodeSetting(
                         "archive.s3.endpoint",
                         new SettingType.Text(ENDPOINT, "http://HOST:PORT or https://HOST:PORT"),

@@ -8,6 +8,7 @@ import dev.mainstay.server.security.ScramExchange.Malformed;
 import dev.mainstay.server.security.hba.HbaRule;
 import dev.mainstay.server.security.hba.HbaRule.Client;
 import dev.mainstay.sql.access.ScramSecret;
+import dev.mainstay.sql.access.SuperusersOnly;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.error.SqlErrors;
@@ -65,6 +66,11 @@ final class ClientAuthentication implements LoginRules.PasswordProof {
         var role =
                 new LoginRules(certificateName, this)
                         .admit(API, access.throttle(), client, rule, catalog);
+        // libpq tries its next host only after an error that comes before this message.
+        var database = catalog.database(client.database());
+        if (database != null) {
+            SuperusersOnly.check(catalog, database, role);
+        }
         out.begin('R').putInt(OK).finish();
         return role;
     }

@@ -5,9 +5,12 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toList;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Sets;
 import com.google.common.net.InetAddresses;
 import java.math.BigInteger;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -18,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// the source's. No move copies that file, so the two are compared by their effect.
 ///
 /// For each role, it tries the addresses at which a network of either file begins or ends, with and
-/// without TLS. Between two such addresses the same rules match.
+/// without TLS. Between two such addresses the same rules match. Nothing is looked up, so a client
+/// at any address may have any of the host names. Two names suffice: one for the rule of each side.
 final class LoginComparison {
     private static final String FILE = "pg_hba.conf";
 
@@ -29,7 +33,7 @@ final class LoginComparison {
                     SELECT rolname::text, oid FROM pg_roles WHERE rolcanlogin
                     UNION SELECT name, roleid FROM belongs JOIN pg_auth_members ON member = role),
                 logins AS (
-                    SELECT name, array_agg(pg_get_userbyid(role)::text) AS groups, %s::text AS db
+                    SELECT name, array_agg(pg_get_userbyid(role)::text) AS groups, %1$s::text AS db
                     FROM belongs GROUP BY name)
             SELECT name, type, address, netmask, CASE
                     WHEN auth_method = 'reject' THEN 'REJECTED'
@@ -38,17 +42,20 @@ final class LoginComparison {
                     WHEN options::text ~ 'clientcert=' THEN 'CERTIFICATE' ELSE 'PASSWORD' END
             FROM (SELECT *, row_number() OVER () AS place FROM pg_hba_file_rules) rules, logins
             WHERE type IN ('host', 'hostssl', 'hostnossl', 'hostnogssenc')
-                AND EXISTS (SELECT FROM unnest(user_name) word WHERE CASE left(word, 1)
-                    WHEN '+' THEN substr(word, 2) = ANY (groups)
-                    WHEN '/' THEN name ~ substr(word, 2) ELSE word IN ('all', name) END)
+                AND EXISTS (SELECT FROM unnest(user_name) word WHERE CASE
+                    WHEN left(word, 1) = '+' THEN substr(word, 2) = ANY (groups)
+                    WHEN left(word, 1) = '/' AND %2$s THEN name ~ substr(word, 2)
+                    ELSE word IN ('all', name) END)
                 AND EXISTS (SELECT FROM unnest(database) word WHERE CASE
                     WHEN word = 'sameuser' THEN name = db
                     WHEN word IN ('samerole', 'samegroup') THEN db = ANY (groups)
-                    WHEN left(word, 1) = '/' THEN db ~ substr(word, 2) ELSE word IN ('all', db) END)
+                    WHEN left(word, 1) = '/' AND %2$s THEN db ~ substr(word, 2)
+                    ELSE word IN ('all', db) END)
             ORDER BY place
             """;
 
     private static final Set<String> OWN_HOST = Set.of("localhost", "samehost", "samenet");
+    private static final List<String> LOOPBACK = List.of("127.0.0.1", "::1");
 
     /// What a rule asks of a client, the least first.
     enum Demand {
@@ -67,33 +74,43 @@ final class LoginComparison {
 
     /// @param address a host name or a keyword if `netmask` is empty
     record LoginRule(String type, String address, String netmask, Demand demand) {
-        /// @param host an address; or a name, which matches itself and the rules for all addresses
-        boolean matches(String host, boolean isEncrypted) {
+        /// @param names the client's host names, as [#name] gives them
+        boolean matches(String host, List<String> names, boolean isEncrypted) {
             if (type.equals(isEncrypted ? "hostnossl" : "hostssl")) {
                 return false;
             }
-            if (netmask.isEmpty()) {
+            if (!isNetwork()) {
                 return address.equals("all")
-                        || address.equals(host)
-                        || (OWN_HOST.contains(address) && isLoopback(host));
+                        || names.contains(name())
+                        || (OWN_HOST.contains(name()) && LOOPBACK.contains(host));
             }
             var mask = number(netmask);
-            if (!InetAddresses.isInetAddress(host)) {
-                return mask.signum() == 0;
-            }
             return host.contains(":") == address.contains(":")
                     && number(host).and(mask).equals(number(address).and(mask));
         }
 
+        /// Returns false for a name, and for a mask with gaps, which is treated like a name.
+        boolean isNetwork() {
+            return !netmask.isEmpty() && size().bitCount() == 1;
+        }
+
+        String name() {
+            return (address + " " + netmask).strip().toLowerCase(Locale.ROOT);
+        }
+
+        private int bits() {
+            return address.contains(":") ? 128 : 32;
+        }
+
+        private BigInteger size() {
+            return BigInteger.ONE.shiftLeft(bits()).subtract(number(netmask));
+        }
+
         /// Returns the first address of the rule's network, and the one after its last.
         Stream<String> bounds() {
-            if (netmask.isEmpty()) {
-                return Stream.of(address).filter(name -> !name.equals("all"));
-            }
-            int bits = address.contains(":") ? 128 : 32;
-            var mask = number(netmask);
-            var first = number(address).and(mask);
-            return Stream.of(first, first.add(BigInteger.ONE.shiftLeft(bits).subtract(mask)))
+            int bits = bits();
+            var first = number(address).and(number(netmask));
+            return Stream.of(first, first.add(size()))
                     .filter(one -> one.bitLength() <= bits)
                     .map(
                             bits == 32
@@ -125,8 +142,21 @@ final class LoginComparison {
             }
             return;
         }
-        var wanted = read(source, source.address().database());
-        var found = read(target, database);
+        for (var server : List.of(source, target)) {
+            var line =
+                    server.value(
+                            "SELECT min(line_number) FROM pg_hba_file_rules WHERE error IS NOT"
+                                    + " NULL");
+            if (!line.isEmpty()) {
+                findings.difference(
+                        FILE,
+                        "line %s of the %s's has an error, so other rules are in force: correct it"
+                                .formatted(line, server.address().side()));
+                return;
+            }
+        }
+        var wanted = read(source, source.address().database(), source.majorVersion() >= 16);
+        var found = read(target, database, true);
         for (var role :
                 source.column("SELECT rolname FROM pg_roles WHERE rolcanlogin ORDER BY 1")) {
             var widened =
@@ -150,28 +180,41 @@ final class LoginComparison {
     static @Nullable String findWidened(
             List<LoginRule> ofSource, List<LoginRule> ofTarget, String listening) {
         var hosts = new TreeSet<>(Set.of("0.0.0.0", "::"));
-        Stream.concat(ofSource.stream(), ofTarget.stream())
-                .flatMap(LoginRule::bounds)
-                .forEach(hosts::add);
-        for (var host : isLoopback(listening) ? Set.of(listening) : hosts) {
-            for (boolean isEncrypted : List.of(false, true)) {
-                var before = demand(ofSource, host, isEncrypted);
-                var after = demand(ofTarget, host, isEncrypted);
-                if (after.compareTo(before) < 0) {
-                    return "from %s %s TLS, the source %s, and the target %s"
-                            .formatted(
-                                    host,
-                                    isEncrypted ? "with" : "without",
-                                    before.words,
-                                    after.words);
+        var names = new TreeSet<>(Set.of(""));
+        for (var rule : Iterables.concat(ofSource, ofTarget)) {
+            if (rule.isNetwork()) {
+                rule.bounds().forEach(hosts::add);
+            } else if (OWN_HOST.contains(rule.name())) {
+                hosts.addAll(LOOPBACK);
+            }
+            if (!rule.isNetwork() && !Set.of("all", "localhost").contains(rule.name())) {
+                names.add(rule.name());
+            }
+        }
+        boolean isLocal = isLoopback(listening);
+        for (var host : isLocal ? Set.of(listening) : hosts) {
+            for (var pair : isLocal ? Set.of(List.of("")) : Sets.cartesianProduct(names, names)) {
+                for (boolean isEncrypted : List.of(false, true)) {
+                    var before = demand(ofSource, host, pair, isEncrypted);
+                    var after = demand(ofTarget, host, pair, isEncrypted);
+                    if (after.compareTo(before) < 0) {
+                        return "from %s %s TLS, the source %s, and the target %s"
+                                .formatted(
+                                        (host + " " + String.join(" ", new TreeSet<>(pair)).strip())
+                                                .strip(),
+                                        isEncrypted ? "with" : "without",
+                                        before.words,
+                                        after.words);
+                    }
                 }
             }
         }
         return null;
     }
 
-    private static Map<String, List<LoginRule>> read(SqlConnection server, String database) {
-        return server.rows(RULES.formatted(literal(database))).stream()
+    private static Map<String, List<LoginRule>> read(
+            SqlConnection server, String database, boolean hasPatterns) {
+        return server.rows(RULES.formatted(literal(database), hasPatterns)).stream()
                 .collect(
                         groupingBy(
                                 List::getFirst,
@@ -185,9 +228,10 @@ final class LoginComparison {
                                         toList())));
     }
 
-    private static Demand demand(List<LoginRule> rules, String host, boolean isEncrypted) {
+    private static Demand demand(
+            List<LoginRule> rules, String host, List<String> names, boolean isEncrypted) {
         return rules.stream()
-                .filter(rule -> rule.matches(host, isEncrypted))
+                .filter(rule -> rule.matches(host, names, isEncrypted))
                 .map(LoginRule::demand)
                 .findFirst()
                 .orElse(Demand.REJECTED);

@@ -33,7 +33,12 @@ public record RoleSettings(int database, int role, Map<String, String> values)
 
     /// Returns the values that ALTER DATABASE has stored or, for [#SYSTEM], ALTER SYSTEM.
     public static Map<String, String> stored(CatalogView catalog, int database) {
-        return catalog.object(CatalogKeys.object(CatalogPrefix.ROLE_SETTINGS, database, 0))
+        return stored(catalog, database, 0);
+    }
+
+    /// Returns the values that ALTER ROLE has stored. An oid of 0 stands for all.
+    public static Map<String, String> stored(CatalogView catalog, int database, int role) {
+        return catalog.object(CatalogKeys.object(CatalogPrefix.ROLE_SETTINGS, database, role))
                         instanceof RoleSettings settings
                 ? settings.values
                 : Map.of();

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.ddl.database;
 
+import dev.mainstay.sql.access.SuperusersOnly;
 import dev.mainstay.sql.ast.ObjectStmt.AlterDatabaseStmt;
 import dev.mainstay.sql.ast.ObjectStmt.CreatedbStmt;
 import dev.mainstay.sql.ast.ObjectStmt.DropdbStmt;
@@ -35,6 +36,7 @@ public final class DatabaseDdl {
     public PgDatabase owned(String name) {
         var database = ddl.view().requireDatabase(name);
         ddl.permissions().checkOwner(database);
+        SuperusersOnly.check(ddl.view(), database, ddl.view().requireRole(ddl.owner()));
         return database;
     }
 
@@ -83,6 +85,7 @@ public final class DatabaseDdl {
         if (!template.isTemplate() && !ddl.permissions().hasPrivilegesOf(template.owner())) {
             throw SqlErrors.denied("permission denied to copy database \"" + name + "\"");
         }
+        SuperusersOnly.check(ddl.view(), template, ddl.view().requireRole(ddl.owner()));
         return template;
     }
 

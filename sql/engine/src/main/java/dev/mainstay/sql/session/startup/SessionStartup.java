@@ -1,6 +1,7 @@
 package dev.mainstay.sql.session.startup;
 
 import dev.mainstay.sql.access.RolePrivileges;
+import dev.mainstay.sql.access.SuperusersOnly;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.catalog.RoleSettings;
@@ -43,14 +44,6 @@ public final class SessionStartup {
             context.settings.setDefaultUnchecked(name, context.settings.get(name));
         }
         applyStored(catalog, role);
-        if (!role.isSuperuser() && context.settings.isOn("ha.superusers_only")) {
-            // After this error, and after no other, libpq tries the next host.
-            throw new SqlException(
-                            SqlState.CANNOT_CONNECT_NOW,
-                            "database \"%s\" admits only superusers now"
-                                    .formatted(context.login.database()))
-                    .withHint("mainstay move-in sets ha.superusers_only until the cut-over.");
-        }
         try {
             context.identity.checkRole(catalog, context.settings.get("role"));
         } catch (SqlException e) {
@@ -85,6 +78,7 @@ public final class SessionStartup {
         if (role.isSuperuser()) {
             return;
         }
+        SuperusersOnly.check(catalog, database, role);
         if (exceeds(role.connectionLimit(), other -> other.context().loginRole == role.oid())) {
             throw new SqlException(
                     SqlState.TOO_MANY_CONNECTIONS,
