@@ -26,34 +26,6 @@ import org.jspecify.annotations.Nullable;
 final class LoginComparison {
     private static final String FILE = "pg_hba.conf";
 
-    /// Each role's rules for the database, in the file's order. The last column is a [Demand].
-    private static final String RULES =
-            """
-            WITH RECURSIVE belongs (name, role) AS (
-                    SELECT rolname::text, oid FROM pg_roles WHERE rolcanlogin
-                    UNION SELECT name, roleid FROM belongs JOIN pg_auth_members ON member = role),
-                logins AS (
-                    SELECT name, array_agg(pg_get_userbyid(role)::text) AS groups, %1$s::text AS db
-                    FROM belongs GROUP BY name)
-            SELECT name, type, address, netmask, CASE
-                    WHEN auth_method = 'reject' THEN 'REJECTED'
-                    WHEN auth_method NOT IN ('trust', 'password', 'md5', 'scram-sha-256')
-                        OR options::text ~ 'clientcert=verify-full' THEN 'IDENTITY'
-                    WHEN options::text ~ 'clientcert=' THEN 'CERTIFICATE' ELSE 'PASSWORD' END
-            FROM (SELECT *, row_number() OVER () AS place FROM pg_hba_file_rules) rules, logins
-            WHERE type IN ('host', 'hostssl', 'hostnossl', 'hostnogssenc')
-                AND EXISTS (SELECT FROM unnest(user_name) word WHERE CASE
-                    WHEN left(word, 1) = '+' THEN substr(word, 2) = ANY (groups)
-                    WHEN left(word, 1) = '/' AND %2$s THEN name ~ substr(word, 2)
-                    ELSE word IN ('all', name) END)
-                AND EXISTS (SELECT FROM unnest(database) word WHERE CASE
-                    WHEN word = 'sameuser' THEN name = db
-                    WHEN word IN ('samerole', 'samegroup') THEN db = ANY (groups)
-                    WHEN left(word, 1) = '/' AND %2$s THEN db ~ substr(word, 2)
-                    ELSE word IN ('all', db) END)
-            ORDER BY place
-            """;
-
     private static final Set<String> OWN_HOST = Set.of("localhost", "samehost", "samenet");
     private static final List<String> LOOPBACK = List.of("127.0.0.1", "::1");
 
@@ -212,9 +184,37 @@ final class LoginComparison {
         return null;
     }
 
+    /// Returns each role's rules for the database, in the file's order.
     private static Map<String, List<LoginRule>> read(
             SqlConnection server, String database, boolean hasPatterns) {
-        return server.rows(RULES.formatted(literal(database), hasPatterns)).stream()
+        var query =
+                """
+                WITH RECURSIVE belongs (name, role) AS (
+                        SELECT rolname::text, oid FROM pg_roles WHERE rolcanlogin
+                        UNION SELECT name, roleid FROM belongs JOIN pg_auth_members ON member = role),
+                    logins AS (
+                        SELECT name, array_agg(pg_get_userbyid(role)::text) AS groups, %1$s::text AS db
+                        FROM belongs GROUP BY name)
+                SELECT name, type, address, netmask, CASE
+                        WHEN auth_method = 'reject' THEN 'REJECTED'
+                        WHEN auth_method NOT IN ('trust', 'password', 'md5', 'scram-sha-256')
+                            OR options::text ~ 'clientcert=verify-full' THEN 'IDENTITY'
+                        WHEN options::text ~ 'clientcert=' THEN 'CERTIFICATE' ELSE 'PASSWORD' END
+                FROM (SELECT *, row_number() OVER () AS place FROM pg_hba_file_rules) rules, logins
+                WHERE type IN ('host', 'hostssl', 'hostnossl', 'hostnogssenc')
+                    AND EXISTS (SELECT FROM unnest(user_name) word WHERE CASE
+                        WHEN left(word, 1) = '+' THEN substr(word, 2) = ANY (groups)
+                        WHEN left(word, 1) = '/' AND %2$s THEN name ~ substr(word, 2)
+                        ELSE word IN ('all', name) END)
+                    AND EXISTS (SELECT FROM unnest(database) word WHERE CASE
+                        WHEN word = 'sameuser' THEN name = db
+                        WHEN word IN ('samerole', 'samegroup') THEN db = ANY (groups)
+                        WHEN left(word, 1) = '/' AND %2$s THEN db ~ substr(word, 2)
+                        ELSE word IN ('all', db) END)
+                ORDER BY place
+                """
+                        .formatted(literal(database), hasPatterns);
+        return server.rows(query).stream()
                 .collect(
                         groupingBy(
                                 List::getFirst,
