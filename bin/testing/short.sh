@@ -30,10 +30,22 @@ short_quick() {
 short_build() {
   mvn -B -ntp -T 2 -Dunchecked -DskipTests verify || { echo "the build failed" && exit 1; }
   passed=$((passed + 1))
-  nice -n 19 mvn -B -ntp -T 2 --fail-at-end test-compile >"$scratch/checks.log" 2>&1 &
+  static_checks -T 2 >"$scratch/checks.log" 2>&1 &
   checks=$!
   # The phase `test` has folders on its class path in place of jars, and would compile all again.
   export MAVEN_OPTS="${MAVEN_OPTS:-} -Dmaven.compiler.useIncrementalCompilation=false"
+}
+
+# Becomes the Maven that runs the static checks, with the given options. Each of its forty compilations
+# would load Error Prone anew, and run it cold. From the JVM's own class path it is loaded once, and
+# the second compiler pays for its time. Only _JAVA_OPTIONS overrides the class path that mvn gives.
+static_checks() {
+  local home
+  home=$(mvn --version -B | sed -n 's/^Maven home: //p')
+  mvn -B -ntp -q -f bin/testing/checkers.xml dependency:build-classpath -DincludeScope=runtime \
+    "-Dmdep.outputFile=$scratch/checkers" || exit 1
+  _JAVA_OPTIONS="-XX:TieredStopAtLevel=4 '-Djava.class.path=$(printf '%s:' "$home"/boot/*.jar)$(<"$scratch/checkers")'" \
+    exec nice -n 19 mvn -B -ntp --fail-at-end "$@" test-compile
 }
 
 # Waits for Spotless, Error Prone and NullAway.
